@@ -1,5 +1,5 @@
 /** `kubectl archive invite`, `invitations` and `revoke`: short forms of the commands of `peer`. Also `group invite`. */
-import { invitationId, isUnknownCommand, parseInvitation } from "@archivestream/node/contract";
+import { invitationId, parseInvitation } from "@archivestream/node/contract";
 import { runCommand } from "./archive-command.ts";
 import { type CommandLine, INVITATION_WORDS, nodeArguments } from "./arguments.ts";
 import { type Cluster, UserError } from "./cluster.ts";
@@ -25,11 +25,7 @@ export async function invitationCommand(cluster: Cluster, line: CommandLine): Pr
   };
   const archive = await cluster.get("archivenode", name);
   return runCommand(cluster, { archive, args, onOutput }).catch((error: unknown) => {
-    if (!(error instanceof UserError)) throw error;
-    if (word === "group" || !isUnknownCommand(error.message)) throw Object.assign(error, { exitCode: 1 });
-    throw new UserError(
-      `the pods of ArchiveNode ${name} run a release without invitations; upgrade it, or create a FederationPeer with the nodeID of the other archive`,
-    );
+    throw error instanceof UserError ? Object.assign(error, { exitCode: 1 }) : error;
   });
 }
 

@@ -118,6 +118,8 @@ async function runThrough(forward: PortForward, cluster: Cluster, task: LocalTas
   try {
     return await runDeclared(command, { ...input, ...defaults }, ioOf, connection.server);
   } catch (error) {
+    if (error instanceof ArchiveError && error.code === "unreachable")
+      throw unreachable(task.archive, messageOf(error.cause));
     // An earlier request may have changed something, and standard input cannot be read twice.
     const isRepeatable = connection.requests() === 1 && !task.args.some((arg) => /^(--[a-z-]+=)?-$/.test(arg));
     if (!isRepeatable || !(error instanceof ArchiveError) || error.code !== "local-only") throw error;
@@ -160,17 +162,10 @@ async function connect(forward: PortForward, cluster: Cluster, task: Task): Prom
         return send((await forward.origin()) + url.slice(service.origin.length), { ...request, headers });
       },
     });
-    // An unknown field is refused before anything runs. An earlier release lacks the whole route.
-    const refusal = await client.call("status", { isProbe: true } as never).catch((error: unknown) => error);
-    if (refusal instanceof ArchiveError && refusal.code === "unreachable")
-      throw unreachable(archive, messageOf(refusal.cause));
-    if (refusal instanceof ArchiveError && (refusal.status === 404 || refusal.status === 405))
-      return { reason: `ArchiveNode ${name} runs an earlier release, which has no API for commands` };
-    requests = 0;
     const server = { url: publicURL, tokenFile: undefined, caFile: undefined, client };
     return { server, isFromSecret, requests: () => requests };
   } catch (error) {
-    // Roles that were written for earlier plugins have only pods/exec.
+    // A role with only pods/exec can still run commands in the pod.
     if (error instanceof UserError && error.code === "forbidden") return { reason: error.message };
     throw error;
   }

@@ -215,7 +215,7 @@ async function peerFindings(cluster: Cluster): Promise<readonly Finding[]> {
 interface PolicyRow {
   readonly name: string;
   readonly peer: string;
-  /** Absent from an earlier release. */
+  /** Absent for a policy with all peers. */
   readonly peer_name?: string;
   readonly collection: string;
   readonly missing: readonly { readonly hash: string; readonly reason: MissingReason }[];

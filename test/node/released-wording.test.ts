@@ -30,13 +30,11 @@ test.each<[released: string, written: string, reads: (text: string) => boolean]>
   ["not stored: it is no WARC file", notStored("x"), isNotStored],
   ["this is the node itself", REFUSALS.own, isOwnRefusal],
   ["handshakes need TLS", HANDSHAKE_NEEDS_TLS, (detail) => !isMalformed({ code: "bad-request", detail })],
-  ["archive-node: unknown command 'invite'", phrases.unknownCommand("invite"), phrases.isUnknownCommand],
   ["this read replica cannot follow the primary: no route", phrases.cannotFollow("x"), phrases.saysCannotFollow],
-  ["this archive has no such operation", phrases.NO_OPERATION, (text) => phrases.lackIn(text) === "operation"],
   [
     "this operation has no preview; nothing was changed",
     new OperationError("NO_PREVIEW", {}).message,
-    (text) => phrases.lackIn(text) === "preview",
+    phrases.lacksPreview,
   ],
   ['no collection "a" here', phrases.noCollection("a"), (text) => phrases.collectionRefusalIn(text).isUnknown],
   [

@@ -2,9 +2,8 @@
 
 import { type ArchiveNode, type FederationPeer, GROUP, KINDS } from "@archivestream/crds";
 import type { UserSetting } from "@archivestream/node/contract";
-import { isUnknownCommand } from "@archivestream/node/contract";
 import { outputOf } from "../archive-command.ts";
-import { type Cluster, isOutOfReach, type KubeObject, UserError } from "../cluster.ts";
+import { type Cluster, isOutOfReach, type KubeObject } from "../cluster.ts";
 import { exportOf } from "./documents.ts";
 import { comment } from "./yaml.ts";
 
@@ -13,7 +12,7 @@ const ALL_KINDS = Object.values(KINDS).map(({ plural }) => `${plural}.${GROUP}`)
 /** @param isPatch - prints the changes of the ArchiveNode instead @returns the exit code @throws {UserError} */
 export async function exportManifests(cluster: Cluster, name: string, isPatch: boolean): Promise<number> {
   const archive = await cluster.get("archivenode", name);
-  const settings = await settingsOf(cluster, archive);
+  const settings = JSON.parse(await outputOf(cluster, archive, "settings", "--json")) as readonly UserSetting[];
   // After the settings: the operator creates the object of an invited peer before the archive drops its entry.
   const objects = await cluster.list(ALL_KINDS.join());
   const all = [...objects, ...(await referencedArchives(cluster, objects))];
@@ -21,17 +20,6 @@ export async function exportManifests(cluster: Cluster, name: string, isPatch: b
   process.stdout.write(isPatch ? patch : manifests);
   for (const warning of isPatch ? [] : warnings) process.stderr.write(comment(warning));
   return 0;
-}
-
-async function settingsOf(cluster: Cluster, archive: KubeObject): Promise<readonly UserSetting[]> {
-  try {
-    return JSON.parse(await outputOf(cluster, archive, "settings", "--json")) as readonly UserSetting[];
-  } catch (error) {
-    if (!(error instanceof UserError && isUnknownCommand(error.message))) throw error;
-    throw new UserError(
-      `ArchiveNode ${archive.metadata.name} runs a release that cannot list its settings; upgrade it`,
-    );
-  }
 }
 
 /** Those of other namespaces, as far as the user may read them. A mirror names its owner by the node id. */

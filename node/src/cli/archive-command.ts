@@ -6,7 +6,7 @@ import type { RemovedCopies } from "../client/effects.ts";
 import type { Call, OperationInput, OperationName, OperationResult, Operations } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
-import { callStrictly } from "../start/control/strict-call.ts";
+import { callStrictly } from "../start/control/control-client.ts";
 import { withCollectionAdvice } from "./collection-advice.ts";
 import { type Io, warn } from "./command-io.ts";
 import { askingFirst, namingRemoved, YES } from "./copy-removal.ts";

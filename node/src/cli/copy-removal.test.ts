@@ -46,7 +46,6 @@ const MISTYPED = "there is no mirror nwes";
 test.for([
   [new OperationError("REFUSED", { message: MISTYPED }, { cause: { problem: { code: "not-found" } } }), MISTYPED],
   [new ArchiveError(MISTYPED, { code: "not-found", status: 404 }), MISTYPED],
-  [new ArchiveError("this archive has no such operation", { code: "not-found", status: 404 }), "asked"],
   [new OperationError("NO_PREVIEW", {}), "changed"],
 ] as const)("a preview that is refused with %s ends in: %s", { timeout: 60_000 }, async ([error, outcome]) => {
   const endWith = (message: string) => (): Promise<never> => Promise.reject(new Error(message));

@@ -4,7 +4,7 @@
  */
 
 import type { Effects, RemovedCopies } from "../client/effects.ts";
-import { lackIn } from "../contract/message-phrases.ts";
+import { lacksPreview } from "../contract/message-phrases.ts";
 import { PREVIEW_SUFFIX } from "../contract/operation-calls.ts";
 import type { Call, OperationName } from "../features/operations.ts";
 import { OperationError } from "../operations/errors.ts";
@@ -56,11 +56,9 @@ async function questionBefore(name: OperationName, input: unknown, send: CallIfR
   }
   if (preview !== undefined) {
     const { code, message } = (await errorDocument(preview.error)).error;
-    const lack = lackIn(message);
     // An operation without a preview removes no files, so no question is needed.
-    if (lack === "preview") return undefined;
-    // An earlier release may lack only the dry run and still remove files, so that does not count as a wrong request.
-    if (WRONG_REQUEST.has(code) && lack !== "operation") throw preview.error;
+    if (lacksPreview(message)) return undefined;
+    if (WRONG_REQUEST.has(code)) throw preview.error;
   }
   // The dry run gave no result, so the user is asked if the operation is declared as one that removes files. The kubectl plugin
   // does not include these declarations, so `mayRemove` fails there, and the user is always asked.

@@ -6,7 +6,7 @@ import type { CallOptions } from "../client/client.ts";
 import type { OperationInput, OperationName, OperationResult } from "../features/operations.ts";
 import { commandVariables } from "../platform/config/env.ts";
 import { badUsage } from "../platform/config/errors.ts";
-import { callStrictly } from "../start/control/strict-call.ts";
+import { callStrictly } from "../start/control/control-client.ts";
 
 /** How long to wait for a node that is starting or stopping: it has the lock, but no socket. */
 const BUSY_MS = 20_000;

@@ -25,7 +25,7 @@ export type CallIfRunning = (name: never, input: never) => Promise<{ readonly re
 /** @param run - the command, which must reach the archive only through `call` */
 export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfRunning, io: Io): Promise<number> {
   const ask = async (name: string, input: unknown): Promise<unknown> => {
-    const response = await send(name as never, input as never).catch(refuseUnsupported);
+    const response = await send(name as never, input as never);
     if (response === undefined) throw new OperationError("NEEDS_NODE", {});
     return response.result;
   };
@@ -37,12 +37,6 @@ export async function dryRun(run: (call: Call) => Promise<number>, send: CallIfR
     return new Promise(() => undefined);
   };
   return Promise.race([ended.promise, run(call as Call)]);
-}
-
-function refuseUnsupported(error: Error): never {
-  if ((error.cause as { readonly code?: unknown } | undefined)?.code !== "COMMAND_UNKNOWN") throw error;
-  const message = "the running node is of an earlier release, which has no such dry run; nothing was changed";
-  throw new OperationError("REFUSED", { message }, { cause: error.cause });
 }
 
 async function show(effects: Effects, io: Io): Promise<number> {

@@ -1,7 +1,6 @@
 /** Configures `commander` from the declarations of the commands, to parse arguments and to write the help. */
 
 import { Command, CommanderError, type HelpConfiguration, InvalidArgumentError, Option } from "commander";
-import { unknownCommand } from "../contract/message-phrases.ts";
 import { parseBoolean } from "../platform/config/boolean-input.ts";
 import { badUsage, StartError } from "../platform/config/errors.ts";
 import {
@@ -58,7 +57,7 @@ export function helpText(commands: Commands, args: readonly string[], footer = F
   const words = args.filter((arg) => !arg.startsWith("-") && arg !== "help");
   const command = commandNamedBy(createProgram(commands, args), words);
   if (command.parent === null && words.length > 0)
-    throw badUsage(`${unknownCommand(String(words[0]))}; see archive-node help --all`);
+    throw badUsage(`unknown command "${String(words[0])}"; see archive-node help --all`);
   return `${command.helpInformation().replaceAll("`", "")}${isRunnable(command) ? "" : footer}`;
 }
 
@@ -123,7 +122,7 @@ function usageError(command: Command, error: CommanderError): StartError {
   const reasons: Readonly<Record<string, string>> = {
     "commander.missingArgument": `${quoted} is missing`,
     "commander.missingMandatoryOptionValue": `${quoted} is missing`,
-    "commander.help": unknownCommand(nameOf(command)),
+    "commander.help": `unknown command "${nameOf(command)}"`,
   };
   if (isRunnable(command) && error.message.startsWith("error: unknown option '--server"))
     return badUsage(`${nameOf(command)} works on the files of this machine, and cannot use --server`);

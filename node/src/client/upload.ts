@@ -28,8 +28,8 @@ export interface UploadResult {
   readonly size: number;
   readonly records: number;
   readonly captures: number;
-  /** `false`: the collection already had the file. Absent for an earlier release. */
-  readonly created?: boolean;
+  /** `false`: the collection already had the file. */
+  readonly created: boolean;
   /** `false`: a part was rejected or cannot be read. */
   readonly complete?: boolean;
   /** Rejected and unreadable parts, wrong digests, an invalid signature. Absent for an intact file. */
@@ -93,7 +93,7 @@ class Upload {
     while (offset < this.#file.size) offset = await this.#sendPart(path, offset);
     const { result, size, created } = await status();
     if (typeof result !== "object" || result === null || size !== this.#file.size) throw badResponse();
-    return { ...result, ...(typeof created === "boolean" && { created }) } as UploadResult;
+    return { ...result, created } as UploadResult;
   }
 
   async #create(): Promise<string> {

@@ -59,7 +59,7 @@ export * from "./input/duration-input.ts";
 export * from "./input/hash-input.ts";
 export * from "./input/host-matcher.ts";
 export { decodeSavedText } from "./input/saved-text.ts";
-export { advisesJournalRepair, isUnknownCommand, saysCannotFollow, withoutJournalRepair } from "./message-phrases.ts";
+export { advisesJournalRepair, saysCannotFollow, withoutJournalRepair } from "./message-phrases.ts";
 export * from "./reports/collections-report.ts";
 export * from "./reports/copy-map.ts";
 export * from "./reports/crawls-report.ts";

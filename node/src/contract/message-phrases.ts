@@ -16,20 +16,11 @@ export function collectionRefusalIn(message: string): Readonly<Record<"isUnknown
 }
 
 export const NO_PREVIEW = "this operation has no preview";
-export const NO_OPERATION = "this archive has no such operation";
-
-/** What an archive lacks that refuses a dry run. */
-export function lackIn(message: string): "preview" | "operation" | undefined {
-  if (message.includes("has no preview")) return "preview";
-  return message.includes("no such operation") ? "operation" : undefined;
-}
+export const lacksPreview = (message: string): boolean => message.includes("has no preview");
 
 /** How the API restores a withdrawn file. */
 export const AGAIN_QUERY = "?again=true";
 export const withAgainOption = (message: string): string => message.replace(AGAIN_QUERY, "--again");
-
-export const unknownCommand = (name: string): string => `unknown command "${name}"`;
-export const isUnknownCommand = (output: string): boolean => output.includes("unknown command");
 
 export const REPAIR_JOURNAL = "run archive-node journal repair";
 export const advisesJournalRepair = (message: string): boolean => message.endsWith(REPAIR_JOURNAL);

@@ -9,8 +9,5 @@ export const OPERATIONS_PATH = "/api/v1/operations";
  */
 export const PREVIEW_SUFFIX = ".preview";
 
-/**
- * On the control socket, a name with this suffix makes unknown input fields an error. Commands of 0.1 send the plain name,
- * and nodes of 0.1 refuse this one.
- */
+/** On the control socket, the last release refuses unknown input fields only after a name with this suffix. This version always does. */
 export const STRICT_SUFFIX = ".strict";

@@ -19,8 +19,6 @@ export const OperationError = errorKind("OperationError", {
   LOCAL_ONLY: ({ field }: { field: string | undefined }) =>
     `${field === undefined ? "this" : `"${field}"`} is possible only with --data, on a machine of the archive`,
   CHANGED_MEANWHILE: () => "it was created, changed or removed meanwhile; read it, and repeat your change",
-  OPTION_UNSUPPORTED: ({ field }: { field: string }) =>
-    `the running node is of an earlier release, which would ignore "${field}"; nothing was changed. Upgrade or restart it first`,
   NO_PREVIEW: () => `${NO_PREVIEW}; nothing was changed`,
   /** `listedBy` is the command that lists the entries. */
   ENTRY_UNKNOWN: ({ noun, name, listedBy }: { noun: string; name: string; listedBy?: string | undefined }) =>
@@ -54,8 +52,6 @@ export const OperationError = errorKind("OperationError", {
   PRIMARY_UNREACHABLE: ({ reason }: { reason: string }) =>
     `this is a read replica, and the primary that runs its commands is unavailable (${reason}); try again later. If this was a withdrawal or a restriction, its pages are still visible`,
   /** The primary runs a release that accepts no forwarded commands. */
-  PRIMARY_OUTDATED: () =>
-    "this is a read replica, and its primary runs an earlier release: run the command there, or wait for the upgrade",
   REPLICA_STARTING: () => "this read replica is still starting; try again when it is ready",
   /** An error from the running node; `message` is a whole sentence. */
   REFUSED: ({ message }: { message: string }) => message,

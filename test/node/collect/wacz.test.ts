@@ -5,7 +5,6 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type UploadResponse, uploadOutcome } from "../../../kubectl/src/upload-outcome.ts";
 import { exportedPackage } from "../../testkit/clients/exported-package.ts";
 import { NodeArchive, nothingIncoming, type SampleFile, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
@@ -135,11 +134,6 @@ test("files that a package lacks, has elsewhere, or has only in part are reporte
       expect.stringMatching(/^cut\.warc\.gz: \d+ bytes cannot be read/),
     ],
   });
-  // The kubectl plugin says so too, also at an archive that sends no warnings.
-  const { warnings, ...ofOlderArchive } = json as UploadResponse;
-  const partly = { text: expect.stringMatching(/^stored only in part/) as string, isComplete: false };
-  expect(uploadOutcome(201, json as UploadResponse)).toEqual({ ...partly, warnings });
-  expect(uploadOutcome(201, ofOlderArchive)).toMatchObject({ ...partly, warnings: { length: 3 } });
   expect((await archive.upload(cut)).json).toMatchObject({ complete: false, warnings: [expect.any(String)] });
   expect((await archive.upload(good.bytes)).json).not.toHaveProperty("warnings");
 });

@@ -180,22 +180,20 @@ test("a link has the public address", async () => {
   expect(link).toMatch(/^https:\/\/archive\.example\/old\/\w+\/\d{14}\//);
 });
 
-test("an archive without the route of operations, and a role with only exec, use the pod", async () => {
-  await using earlier = await startWebsite({});
-  await using atEarlier = await pluginAt({ ...node, webUrl: earlier.url });
-  await using withExec = await pluginAt(node, { forbidden: ["secret", "port-forward"] });
-  for (const plugin of [atEarlier, withExec]) {
-    expect(await printed(plugin, "collection", "library", "list")).toContain("default");
-    const { exitCode, stderr } = await plugin.run("watch", "library", "remove", "none", "--json");
-    expect([exitCode, JSON.parse(stderr)]).toMatchObject([1, { error: { code: "not-found" } }]);
-    expect(await plugin.calls("exec")).toHaveLength(2);
-  }
-  await atEarlier.run("import", "library", "pywb", "old/wayback", "--all-files");
+test("a role with only exec uses the pod, but cannot upload", async () => {
+  await using plugin = await pluginAt(node, { forbidden: ["secret", "port-forward"] });
+  expect(await printed(plugin, "collection", "library", "list")).toContain("default");
+  const { exitCode, stderr } = await plugin.run("watch", "library", "remove", "none", "--json");
+  expect([exitCode, JSON.parse(stderr)]).toMatchObject([1, { error: { code: "not-found" } }]);
+  await writeFile(join(plugin.folder, "one.warc.gz"), sampleFile({ name: "refused", pages: 1 }).bytes);
+  expect((await plugin.run("upload", "library", "one.warc.gz")).stderr).toMatch(/forbidden/i);
+  expect(await plugin.calls("exec")).toHaveLength(2);
+  await plugin.run("import", "library", "pywb", "old/wayback", "--all-files");
   const claims = "/etc/archive-node/allowed/volumes";
-  expect((await atEarlier.calls("exec")).at(-1)?.args.join(" ")).toContain(
+  expect((await plugin.calls("exec")).at(-1)?.args.join(" ")).toContain(
     `import pywb ${claims}/old/wayback --archive-node - --claims-in ${claims} --all-files`,
   );
-  expect((await atEarlier.run("import", "library", "pywb")).stderr).toContain("CLAIM");
+  expect((await plugin.run("import", "library", "pywb")).stderr).toContain("CLAIM");
 });
 
 test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s closes the forward", async (signal) => {

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { callStrictly } from "../../../node/src/start/control/control-client.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
 import { LAST_RELEASE } from "../../../tools/cluster/releases.mjs";
 import { PROGRAM, runNodeCommand } from "../../testkit/clients/node-command.ts";
@@ -202,17 +203,16 @@ test("the command refuses an empty selection, and says if nothing matches", asyn
   expect(none).toMatchObject({ exitCode: 0, stderr: expect.stringContaining("no rows") as string });
 });
 
-test.each(["39c6209b", LAST_RELEASE])("the node of %s exports everything, and refuses a part", SLOW, async (commit) => {
-  await using released = await startArchiveNode({ program: await releasedProgram(commit) });
+test("the node of the last release exports a part, and refuses an option that it lacks", SLOW, async () => {
+  await using released = await startArchiveNode({ program: await releasedProgram(LAST_RELEASE) });
   await using archive = new NodeArchive(released);
   await archive.upload(ORIGINAL);
-  for (const target of [onFolder(released), ...(commit === LAST_RELEASE ? [onServer(released)] : [])]) {
-    const whole = await runNodeCommand("export", ...target);
-    expect([whole.exitCode, whole.stdout.match(/"kind":"\w+"/g)]).toEqual([0, ['"kind":"capture"', '"kind":"end"']]);
-    for (const part of [
-      ["--site", "b.example"],
-      ["--from", "2021"],
-    ])
-      expect(await runNodeCommand("export", ...part, ...target)).toMatchObject({ exitCode: 1, stdout: "" });
+  for (const target of [onFolder(released), onServer(released)]) {
+    const kindsOf = async (...part: readonly string[]) =>
+      (await runNodeCommand("export", ...part, ...target)).stdout.match(/"kind":"\w+"/g);
+    expect(await kindsOf()).toEqual(['"kind":"capture"', '"kind":"end"']);
+    expect(await kindsOf("--site", "none.example")).toEqual(['"kind":"end"']);
   }
+  const later = { collection: "default", rows: "captures", later: true } as const;
+  await expect(callStrictly(released.dataDir, "export-range", later)).rejects.toThrow("/later: is unknown");
 });

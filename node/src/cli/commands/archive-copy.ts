@@ -13,7 +13,6 @@ import { printable } from "../printable.ts";
 import { progressBar } from "../progress-bar.ts";
 import { columnsOf } from "../table.ts";
 import { otherArchiveId } from "./other-archives.ts";
-import { allPeers } from "./peer-operands.ts";
 
 const POLL_MS = 250;
 
@@ -40,7 +39,7 @@ export const COMMANDS: Commands = {
     ...COPY_START,
     run: async (input, { call, show, stderr, signal }) => {
       const request = requestOf(input);
-      const archive = otherArchiveId(input.archive, await allPeers(call));
+      const archive = otherArchiveId(input.archive, await call("peer-list-all", {}));
       let copy = await call("copy-start", { archive, ...request });
       if (input.detach) return show(copy, copy.id);
       warn(`copy ${copy.id} started; archive-node copy cancel ${copy.id} ends it`);

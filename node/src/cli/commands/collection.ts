@@ -132,9 +132,7 @@ export const COMMANDS: Commands = {
     },
     run: async ({ name, access: typed = "Public", fullText, quota }, { call, say }) => {
       const access = accessLevelOf(typed);
-      const added = await call("collection-add", { name, access, ...indexingIn(fullText), ...quotaIn(quota) });
-      // A node of an earlier release returns nothing.
-      const { existed } = { ...added };
+      const { existed } = await call("collection-add", { name, access, ...indexingIn(fullText), ...quotaIn(quota) });
       return say(`collection ${name} ${existed ? "exists already" : "created"} (${access})`, pageNameWarning(name));
     },
   }),
@@ -389,7 +387,7 @@ export const COMMANDS: Commands = {
   }),
 };
 
-/** Reopening applies the settings, which may themselves hide everything. A node of an earlier release lists no decisions. */
+/** Reopening applies the settings, which may themselves hide everything. */
 async function warnOfUnknownRules(call: Call, name: string): Promise<void> {
   const listed = await call("decision-list", {}).catch(() => undefined);
   const open = listed?.decisions.find(({ kind, path }) => kind === "unknown-rules" && path.endsWith(`?name=${name}`));

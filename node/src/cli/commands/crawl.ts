@@ -8,7 +8,6 @@ import { CrawlError } from "../../collect/crawl/errors.ts";
 import { type ReportLine, reportLines, seedLines, trapLine } from "../../collect/crawl/report/crawl-report.ts";
 import { archivedPath } from "../../contract/collections/replay-path.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
-import { lackIn } from "../../contract/message-phrases.ts";
 import { CRAWL_FIELDS, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { continuesJunk, cutOffBy, needsBudget } from "../../model/crawls/crawl-requests.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
@@ -128,7 +127,7 @@ export const COMMANDS: Commands = {
         PROBLEM: (status) => lacksOf(status).join(", "),
         TITLE: ({ settings }) => settings.title ?? "",
       });
-      const running = json ? undefined : await call("site-running", {}).catch(unlessOlderNode);
+      const running = json ? undefined : await call("site-running", {});
       if (!running?.sites.length) return show(crawls, table);
       const sites = tableOf(running.sites, {
         SITE: "address",
@@ -373,10 +372,4 @@ async function startOnNode(
       [Symbol.asyncDispose]: async () => {},
     },
   };
-}
-
-/** For `catch`, after an operation that nodes of earlier releases lack. */
-function unlessOlderNode(error: Error): undefined {
-  const isUnknown = (error.cause as { readonly code?: unknown } | undefined)?.code === "COMMAND_UNKNOWN";
-  if (!isUnknown && lackIn(error.message) !== "operation") throw error;
 }

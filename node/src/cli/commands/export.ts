@@ -55,15 +55,12 @@ export const COMMANDS: Commands = {
 };
 
 async function exportCollection(input: Given, io: ArchiveIo): Promise<EndRow> {
-  const { collection, site, prefix, from, to, after, output } = input;
+  const { collection, site, prefix, after, output } = input;
   if (collection.length > 1 || input.sort !== undefined) throw badUsage("--sort and several collections need --query");
   const rows = rowsOf(input);
   const selection = { ...(site && { site }), ...(prefix && { prefix }), ...periodOf(input), ...(after && { after }) };
   const range = { collection: collection[0] ?? "default", rows, ...selection };
-  // Earlier releases would ignore a period in `export-start`. They refuse `export-range`, which they do not have.
-  const id = await ((site ?? prefix ?? from ?? to ?? after) === undefined
-    ? io.call("export-start", { rows, collections: [...collection] })
-    : io.call("export-range", range));
+  const id = await io.call("export-range", range);
   const { CollectionExport } = await import("../export/collection-export.ts");
   const { sendExport } = await import("../export/export-output.ts");
   const source = new CollectionExport(io, range);

@@ -12,7 +12,7 @@ import type { ArchiveIo } from "../archive-command.ts";
 import { optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
-import { type AllPeers, allPeers } from "./peer-operands.ts";
+import type { AllPeers } from "./peer-operands.ts";
 
 /** One line of `peer list --json`. `node_id` is the id of its entry. */
 export interface OtherArchivePeer extends Omit<PeerRow, "failure" | "route"> {
@@ -106,7 +106,7 @@ export function otherArchiveId(typed: string, all: AllPeers): string {
 /** @param typed - `all` stands for those that are switched on @throws {StartError} `BAD_USAGE` */
 export async function otherArchiveIds(call: Call, typed: readonly string[]): Promise<readonly string[]> {
   if (typed.length === 0) return [];
-  const all = await allPeers(call);
+  const all = await call("peer-list-all", {});
   return typed.flatMap((one) => (one === "all" ? activeIds(all) : otherArchiveId(one, all)));
 }
 

@@ -11,7 +11,6 @@ import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { checkOtherArchives, otherCheckLine } from "./other-archives.ts";
-import { allPeers } from "./peer-operands.ts";
 
 const AT_ONCE = 8;
 const MARKS = { ok: "ok", warning: "warning", failed: "FAILED" } as const;
@@ -28,7 +27,7 @@ export const PEER_CHECK_COMMANDS: Commands = {
       "Tests each step of the connection to a peer, and says which one fails, on whose side, and what to do. `PEER` may also be an https address. Without it, the approved peers are tested. The exit code is 1 if a peer cannot be called. The node must be running.",
     operands: ["[PEER]"],
     run: async ({ peer }, { call, show, say, json }) => {
-      const known = await allPeers(call);
+      const known = await call("peer-list-all", {});
       const others = await checkOtherArchives(call, peer, known);
       const isOther = peer !== undefined && others.length > 0;
       const subjects = isOther ? [] : subjectsOf(peer, known.peers);

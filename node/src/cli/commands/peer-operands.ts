@@ -4,7 +4,6 @@ import { shortId } from "../../contract/identity/peer-name.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
 import type { Call, OperationResult } from "../../features/operations.ts";
 import { findPeer } from "../../federation/names/find-peer.ts";
-import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { unlessRoleTooLow } from "../archive-command.ts";
 import { warn } from "../command-io.ts";
@@ -16,16 +15,6 @@ export interface PeerOperand {
 }
 
 export type AllPeers = OperationResult<"peer-list-all">;
-
-/** Nodes, and archives that speak Memento or CDX. A running node of an earlier release has none of these. */
-export async function allPeers(call: Call): Promise<AllPeers> {
-  try {
-    return await call("peer-list-all", {});
-  } catch (error) {
-    if (!(error instanceof OperationError) || error.code !== "REFUSED") throw error;
-    return { peers: await call("peer-list", {}), others: [] };
-  }
-}
 
 /** `self` is this archive. @throws {StartError} `BAD_USAGE` @throws {PeerSettingsError} `PEER_AMBIGUOUS` */
 export async function peerOperand(call: Call, typed: string, known?: AllPeers): Promise<PeerOperand> {

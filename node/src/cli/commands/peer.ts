@@ -2,11 +2,8 @@
 
 import { shownAddress, typedAddress } from "../../contract/identity/federation-url.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
-import type { Call } from "../../features/operations.ts";
 import type { PeerRow } from "../../federation/settings/peer-rows.ts";
-import { isIndexPeer } from "../../model/peers/peer-roles.ts";
 import { PUBLIC_ARCHIVES } from "../../model/peers/public-archives.ts";
-import { OperationError } from "../../operations/errors.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { type ArchiveIo, archiveCommand } from "../archive-command.ts";
 import { type Commands, command, JSON_OUTPUT } from "../declaration.ts";
@@ -23,7 +20,7 @@ import {
   setOtherArchive,
 } from "./other-archives.ts";
 import { PEER_CHECK_COMMANDS } from "./peer-check.ts";
-import { allPeers, peerOperand } from "./peer-operands.ts";
+import { peerOperand } from "./peer-operands.ts";
 
 const COLUMNS: Columns<PeerRow | OtherArchivePeer> = {
   "NODE ID": "node_id",
@@ -76,7 +73,6 @@ export const COMMANDS: Commands = {
       if (endpoint === undefined) throw badUsage("URL: expected an address such as https://archive.example.org:8443");
       const nodeId = typedId === undefined ? undefined : nodeIdOf(typedId);
       await io.call("peer-add", { endpoint, fields: givenFields(options), ...given({ nodeId }) });
-      await checkIndexRole(io.call, nodeId, options.index);
       return io.say(`peer ${nodeId ?? ""} added`);
     },
   }),
@@ -92,7 +88,7 @@ export const COMMANDS: Commands = {
     description:
       "Lists all peers, and the archives that wait for approval. Other commands, except `peer approve` and `request`, accept a name, a node id or its first 8 or more characters as `PEER`.",
     run: async (_input, { call, show }) => {
-      const all = await allPeers(call);
+      const all = await call("peer-list-all", {});
       const rows = [...all.peers, ...otherArchivePeers(all)];
       return show(rows, tableOf(rows, COLUMNS));
     },
@@ -129,14 +125,13 @@ export const COMMANDS: Commands = {
       ...OTHER_ARCHIVE_OPTIONS,
     },
     run: async ({ peer, ...options }, io) => {
-      const all = await allPeers(io.call);
+      const all = await io.call("peer-list-all", {});
       const other = findOtherArchive(peer, all);
       if (other !== undefined) return setOtherArchive(io, other, options);
       const { replayUrl, requestsPerMinute } = options;
       refuseOptions({ replayUrl, requestsPerMinute }, "is only for archives that speak Memento or CDX");
       const { nodeId, suffix } = await peerOperand(io.call, peer, all);
       await io.call("peer-set", { nodeId, fields: givenFields(options) });
-      await checkIndexRole(io.call, nodeId, options.index);
       return io.say(`peer ${nodeId} changed${suffix}`);
     },
   }),
@@ -151,7 +146,7 @@ export const COMMANDS: Commands = {
 };
 
 async function changePeer(io: ArchiveIo, name: keyof typeof CHANGES, peer: string): Promise<number> {
-  const all = await allPeers(io.call);
+  const all = await io.call("peer-list-all", {});
   const other = findOtherArchive(peer, all);
   if (other !== undefined) return changeOtherArchive(io, name, other);
   const { nodeId, suffix } = await peerOperand(io.call, peer, all);
@@ -165,15 +160,6 @@ async function changeOtherArchive({ call, say }: ArchiveIo, name: keyof typeof C
   }
   await call("other-archive-remove", { id });
   return say(`peer ${id} removed`);
-}
-
-/** A running node of an earlier release ignores the option without an error. @throws {OperationError} `REFUSED` */
-async function checkIndexRole(call: Call, nodeId: string | undefined, typed: string | undefined): Promise<void> {
-  if (typed !== "true") return;
-  const rows = await call("peer-list", {});
-  if (rows.some(({ node_id, roles }) => node_id === nodeId && isIndexPeer(roles))) return;
-  const message = "the running node is of an earlier release and ignored --index: upgrade it, and repeat the command";
-  throw new OperationError("REFUSED", { message });
 }
 
 function nodeIdOf(text: string): string {

@@ -9,8 +9,8 @@ import type { EffectNote, Effects } from "../../model/collections/effects.ts";
 import { warn } from "../command-io.ts";
 
 /**
- * Asks the node what an operation would do, and returns the notes of that preview. Returns none if the preview fails: a node of
- * an earlier release may not offer it, and if the operation is refused, the real call that follows reports that.
+ * Asks the node what an operation would do, and returns the notes of that preview. Returns none if the preview fails,
+ * because the real call that follows reports a refusal.
  */
 async function notesOf(call: Call, name: OperationName, input: object): Promise<readonly EffectNote[]> {
   const preview: unknown = await call(`${name}${PREVIEW_SUFFIX}` as never, input as never).catch(() => undefined);

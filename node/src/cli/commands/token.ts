@@ -1,7 +1,6 @@
 /** `archive-node token create|list|revoke`: access tokens for programs and people, with a role. */
 
 import { ROLES } from "../../archive/caller.ts";
-import type { OperationResult } from "../../features/operations.ts";
 import { archiveCommand, listing } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { given, numberOf, oneOf } from "../option-values.ts";
@@ -18,19 +17,17 @@ export const COMMANDS: Commands = {
       "--collection NAME": "Limit the token to this collection. Default: the whole archive.",
       "--days N": "Days until it expires. Default: 90.",
     },
-    run: async ({ name, role, collection, days = DEFAULT_DAYS }, { call, show, target }) => {
+    run: async ({ name, role, collection, days = DEFAULT_DAYS }, { call, show }) => {
       const wanted = {
         name,
         role: oneOf("--role", ROLES, role),
         days: numberOf("--days", days, 1, 3650),
         ...given({ collection }),
       };
-      // Only a token that creates another can shorten it, and the socket of an earlier release lacks `token-issue`.
-      const issued = "dataDir" in target() ? undefined : await call("token-issue", wanted);
-      const token = issued?.token ?? (await call("token-create", wanted));
+      const { token, isShortened, expiresAt } = await call("token-issue", wanted);
       const shortened =
-        issued?.isShortened &&
-        `archive-node: the token expires at ${issued.expiresAt}, earlier than asked, because your own token ends then`;
+        isShortened &&
+        `archive-node: the token expires at ${expiresAt}, earlier than asked, because your own token ends then`;
       return show({ token }, token, "archive-node: save the token now, it will not be shown again", shortened);
     },
   }),
@@ -51,8 +48,7 @@ export const COMMANDS: Commands = {
     description: "Revokes a personal token and those created with it, and ends their logins. Needs a running node.",
     operands: ["ID"],
     run: async ({ id }, { call, say }) => {
-      // Earlier releases return `null`, or only the token.
-      const { alsoRevoked }: Partial<OperationResult<"token-revoke">> = { ...(await call("token-revoke", { id })) };
+      const { alsoRevoked } = await call("token-revoke", { id });
       const others = (alsoRevoked ?? []).map((one) => `\ntoken ${one.id} revoked with it: ${JSON.stringify(one.name)}`);
       return say(`token ${id} revoked${others.join("")}`);
     },

@@ -126,7 +126,7 @@ export async function* resumedRows(
       }
       refuseFailed(end);
     } catch (error) {
-      if (await mayResume(last, retries, error)) continue;
+      if (await retries.mayRetry(error)) continue;
       if (end === undefined) throw error;
     }
     return;
@@ -135,8 +135,3 @@ export async function* resumedRows(
 
 const restOf = (range: Range, last: ExportRow | undefined): Range =>
   last?.cursor === undefined ? range : { ...range, after: last.cursor };
-
-/** The rows of earlier releases have no cursor. */
-async function mayResume(last: ExportRow | undefined, retries: Retries, cause: unknown): Promise<boolean> {
-  return (last === undefined || last.cursor !== undefined) && retries.mayRetry(cause);
-}

@@ -1,13 +1,11 @@
 /** Runs a command that a running node received, from its socket or from a read replica. */
 
-import type { TObject } from "typebox";
 import { messageOf } from "../../contract/coded-error.ts";
 import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { Services } from "../../features/services.ts";
 import type { RemovedCopies } from "../../model/collections/effects.ts";
 import type { CommandResponse } from "../../model/replicas/member-api.ts";
 import { invoke, LOCAL_USER } from "../../operations/invoke.ts";
-import { refuseUnknown } from "../../operations/unknown-fields.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { refusalFacts } from "../../web/responses/error-mapping.ts";
 
@@ -27,7 +25,6 @@ export function createCommandHandler(
       return { status: 404, body: { code: "COMMAND_UNKNOWN", message } };
     }
     const { operation, needs } = found;
-    if (name !== sent) refuseUnknown(params, operation.input as TObject);
     const removal: { removedCopies?: RemovedCopies } = {};
     const onRemovedCopies = (removedCopies: RemovedCopies) => void Object.assign(removal, { removedCopies });
     const result: unknown = await invoke(operation, needs, params, { ...LOCAL_USER, left, onRemovedCopies });

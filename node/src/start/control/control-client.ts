@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { json } from "node:stream/consumers";
 import { messageOf } from "../../contract/coded-error.ts";
+import { STRICT_SUFFIX } from "../../contract/operation-calls.ts";
 import type { OperationInput, OperationName, OperationResult } from "../../features/operations.ts";
 import type { RemovedCopies } from "../../model/collections/effects.ts";
 import { OperationError } from "../../operations/errors.ts";
@@ -30,6 +31,11 @@ export function callRunningNode<N extends OperationName>(
 ): Response<OperationResult<N>> {
   return ask(dataDir, `/${name}`, params);
 }
+
+/** The same for the commands of users, whose options a node of the last release must not ignore. */
+export const callStrictly: typeof callRunningNode = (dataDir, name, params) =>
+  // A read replica runs `verify` itself only under its plain name.
+  ask(dataDir, `/${name}${JSON.stringify(params) === "{}" ? "" : STRICT_SUFFIX}`, params);
 
 /** How to reach the HTTP API of the running node. Returns and throws like `callRunningNode`. */
 export function apiAccessOf(dataDir: string): Response<ApiAccess> {

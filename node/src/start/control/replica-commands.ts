@@ -103,7 +103,6 @@ async function forward(parts: ReplicaCommandParts, name: string, params: unknown
     throw new OperationError("PRIMARY_UNREACHABLE", { reason }, { cause: error });
   });
   if (status === 200) return body as CommandResponse;
-  if (status === 404 || status === 405) throw new OperationError("PRIMARY_OUTDATED", {});
   const { detail = `HTTP ${status}` } = body as { readonly detail?: string };
   throw new OperationError("PRIMARY_UNREACHABLE", { reason: detail });
 }
