@@ -5,7 +5,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { API_VERSION } from "@archivestream/crds";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { helmArguments, OPERATOR_NAMESPACE, RELEASE } from "../../demo/kubernetes/release.mjs";
 import { containersOf } from "../../tools/cluster/kind.mjs";
 import { LAST_RELEASE } from "../../tools/cluster/releases.mjs";
@@ -157,15 +157,24 @@ async function underUploads(change: () => Promise<void>): Promise<void> {
   }
 }
 
+/** A holder lists the mirror of a private collection to nobody, so its volume is read. */
+async function filesAt(pod: string, collection: Collection): Promise<string> {
+  if (archiveOf(pod) !== collection.archive && PRIVATE.includes(collection)) {
+    const program = 'fs.readdirSync("/var/lib/archive-node/blobs", { recursive: true }).join()';
+    return archives.kubectl("exec", pod, "--", "node", "-p", program);
+  }
+  const token = await archives.token(archiveOf(pod));
+  return archives.get(pod, `/api/v1/collections/${collection.name}/warcs?limit=1000`, token);
+}
+
 async function untilEveryUploadIsHeld(): Promise<void> {
-  for (const [{ name, pods }, hashes] of acknowledged) {
-    for (const pod of pods) {
-      const token = await archives.token(archiveOf(pod));
+  for (const [collection, hashes] of acknowledged) {
+    for (const pod of collection.pods) {
       const missing = async () => {
-        const listed = await archives.get(pod, `/api/v1/collections/${name}/warcs?limit=1000`, token);
-        return hashes.filter((hash) => !listed.includes(hash));
+        const files = await filesAt(pod, collection);
+        return hashes.filter((hash) => !files.includes(hash));
       };
-      await expect.poll(missing, { ...POLL, message: `files of ${name} that ${pod} lacks` }).toEqual([]);
+      await expect.poll(missing, { ...POLL, message: `files of ${collection.name} that ${pod} lacks` }).toEqual([]);
     }
   }
 }
@@ -180,7 +189,9 @@ async function expectNothingLostOrShown(): Promise<void> {
 }
 
 describe.runIf(canInstallReleased(cluster))("an installation of the last release", { timeout: TEST_MS }, () => {
-  beforeAll(async () => {
+  afterAll(() => reinstallOperator(cluster), TEST_MS);
+
+  test("has replicas, mirrors, restrictions and a pod without the settings document", async () => {
     const image = await installReleased(cluster);
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await createArchives(image);
@@ -199,11 +210,10 @@ describe.runIf(canInstallReleased(cluster))("an installation of the last release
     const url = `http://library-read.${NAMESPACE}.svc:8080/${COLLECTION}/2030id_/${open}`;
     reader = await readInCluster(cluster, { ...place, url });
     shownToAnonymous = await probeAnonymously(cluster, place, [...PUBLIC_PROBES, ...RESTRICTED_PROBES]);
-  }, TEST_MS);
-  afterAll(() => reinstallOperator(cluster), TEST_MS);
+    expect(await volumesOf("depot-0")).not.toContain("settings");
+  });
 
   test("is upgraded without losing an upload, failing a read, or showing what is restricted", async () => {
-    expect(await volumesOf("depot-0")).not.toContain("settings");
     await underUploads(async () => {
       // The smoke test upgrades with `--reuse-values`.
       await helm(cluster, [...helmArguments(cluster.images), ...NEVER_PULL, "--reset-values"]);
