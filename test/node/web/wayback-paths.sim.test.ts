@@ -60,6 +60,18 @@ test("a collection named web redirects programs, but neither read replicas nor t
   expect(JSON.parse((await archive.get(`/web/timemap/json/${URL}`)).text)).toMatchObject({ timestamp: TIME });
 });
 
+test.each(["json", "cdxj"])(
+  "the %s TimeMap of a collection has its latest capture, although two files have an earlier one",
+  async (format) => {
+    await using dir = await tempDir("wayback");
+    await using archive = await openFolder(dir.path);
+    const [first, latest] = [captureOf(URL, 2019, { body: "first" }), captureOf(URL, 2020, { body: "latest" })];
+    await archive.upload(gzipEach([first]));
+    await archive.upload(gzipEach([first, latest]));
+    expect((await archive.get(`/default/timemap/${format}/${URL}`)).text).toContain("20200506070809");
+  },
+);
+
 test("collections with these names keep their paths", async () => {
   await using dir = await tempDir("wayback");
   await using archive = await openFolder(dir.path, [open("default"), open("web"), open("wayback")]);

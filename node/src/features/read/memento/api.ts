@@ -27,7 +27,14 @@ import { allowCaching, describeChoice } from "../../../web/responses/replay-cach
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendText } from "../../../web/responses/stream-reply.ts";
 import { navigationLinks } from "./navigation-links.ts";
-import { TIME_MAP_TYPES, type TimeMapFormat, timeMapPath, waybackRows, writeTimeMap } from "./time-map.ts";
+import {
+  TIME_MAP_TYPES,
+  type TimeMapFormat,
+  type TimeMapParts,
+  timeMapPath,
+  waybackRows,
+  writeTimeMap,
+} from "./time-map.ts";
 
 /** Maximum captures per list. Some clients fail on longer ones. */
 const LIST_ROWS = 10_000;
@@ -198,16 +205,14 @@ async function sendTimeMap(
   }
   if (isWaybackJson) return reply.send(waybackRows(dated));
   if (format === "link" || spansArchives) return reply.send(writeTimeMap(format, parts));
-  // For a single collection, pywb returns index lines, so this does too.
-  const lines = {
-    url,
-    matchType: "exact",
-    from: dated[0]?.timestamp ?? "",
-    limit: String(dated.length),
-    output: format,
-  };
-  const result = await view.cdx(new URLSearchParams(lines), signal, request.pathPrefix);
+  const result = await view.cdx(indexQuery(parts, format), signal, request.pathPrefix);
   return sendText(reply.type(result.contentType), result.lines);
+}
+
+/** For a single collection, pywb returns index lines. A capture has one for each file that contains it. */
+function indexQuery({ url, captures }: TimeMapParts, output: TimeMapFormat): URLSearchParams {
+  const [from = "", to = ""] = [captures[0]?.timestamp, captures.at(-1)?.timestamp];
+  return new URLSearchParams({ url, matchType: "exact", from, to, output });
 }
 
 function notHeld({ name }: ViewReader, isIncomplete: boolean): HttpProblem {
