@@ -13,8 +13,8 @@ import { mirrored, sample, untilStored } from "./recovery-steps.ts";
 
 const SLOW = { timeout: 600_000 };
 
-async function startOld(cleanUp: AsyncDisposableStack) {
-  const program = await releasedProgram("8c160acfa");
+async function startOld(cleanUp: AsyncDisposableStack, commit = "8c160acfa") {
+  const program = await releasedProgram(commit);
   return MirrorArchive.startAll(cleanUp, killable("current", program), killable("old", program));
 }
 
@@ -58,6 +58,24 @@ test("a holder is closed, still gets takedowns, and counts again after its upgra
   expect([await old.shows("town", kept.urls[0]), await old.shows("town", libel.urls[0])]).toEqual([true, false]);
   await untilCopies(current, "town", { summary: { fewestCopies: 2 } });
   expect(await hasProblem(current)).toBe(false);
+});
+
+test("a holder of the first release with mirrors is closed too, and still gets takedowns", SLOW, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { current, old } = await startOld(cleanUp, "9619e632");
+  const [kept, libel] = [sample("kept"), sample("libel")];
+  await current.place.ask("collection-add", { name: "town", access: "Public" });
+  for (const file of [kept, libel]) await current.upload("town", file);
+  await old.addMirror("town", current);
+  for (const file of [kept, libel]) await old.untilShown("town", file.urls[0]);
+
+  await current.upgrade();
+  await old.untilShown("town", kept.urls[0], false);
+  await current.api.withdraw(libel.sha256, "town");
+  await old.consent("town", await old.untilPending("town", { kind: "deletions", files: 1 }));
+  await old.until("the file to be erased", async () => !(await old.stores(libel)));
+  await old.untilMirror("town", { state: "Refused", message: expect.stringContaining("no longer lets") });
+  expect([await old.shows("town", kept.urls[0]), await old.stores(kept)]).toEqual([false, true]);
 });
 
 test("a mirror of such an owner goes on, and no new role begins on either side", SLOW, async () => {

@@ -141,7 +141,11 @@ export class RecordServer {
     if (closure !== undefined) return this.#noticeResponse(caller, held, closure);
     const { version } = held.record;
     const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
-    const cursor = () => this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
+    // With a state that is never current, a plain peer asks again at once, and gets its closure.
+    const cursor = () =>
+      caller.isPlain && signed
+        ? { state: "outdated" }
+        : this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
     if (isAdmitted) {
       const response = { ...cursor(), local, version, ...signed, ...(held.revokedBy && { notice: held.revokedBy }) };
       const unconfirmed = isOwn(held) && (await this.#parts.unconfirmedOf(local));
@@ -199,7 +203,8 @@ export class RecordServer {
   #closureForPlainPeer(caller: PeerCaller, query: RecordQuery, { held, isAdmitted }: Served): SignedNotice | undefined {
     const { record } = held;
     if (!caller.isPlain || !isOwn(held) || !isAdmitted || isDeletion(record)) return undefined;
-    const lacksTakedowns = query.closed !== undefined && (query.after ?? 0) < rulesVersionOf(record);
+    const mayBeClosed = query.closed !== undefined || (query.follows === undefined && caller.isTrusted);
+    const lacksTakedowns = mayBeClosed && (query.after ?? 0) < rulesVersionOf(record);
     return lacksTakedowns ? undefined : this.#parts.closureFor(record, caller.nodeId);
   }
 

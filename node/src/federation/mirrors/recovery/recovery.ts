@@ -373,8 +373,13 @@ export class Recovery implements Component {
     return performance.now() < untilMs;
   }
 
-  #optionsFor({ nodeId, isPlain }: PeerCaller, { local, follows }: RecordQuery): PublishOptions {
-    if (isPlain) return {};
+  #optionsFor(
+    { nodeId, isPlain, isTrusted }: PeerCaller,
+    { collection, after, local, follows }: RecordQuery,
+  ): PublishOptions {
+    // A plain holder that sends no report closes its copy only for a later version than its own.
+    const isCurrent = after !== undefined && after === this.#parts.store.own(collection)?.version;
+    if (isPlain) return { isForced: isTrusted && follows === undefined && local !== undefined && isCurrent };
     // A holder also asks without a report, for example before an adoption.
     if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
     const mirror = local === undefined ? undefined : { node_id: literalId(nodeId), collection: local };
