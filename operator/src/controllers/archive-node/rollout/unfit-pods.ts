@@ -15,6 +15,7 @@ import { RESOURCES } from "../../../cluster/resource-types.ts";
 import type { EffectiveNode } from "../effective.ts";
 import { type LeavingPod, type ObservedPod, type ObservedPods, type ObservedState, reportOf } from "../observed.ts";
 import { readersName } from "../readers/reader-names.ts";
+import { replacePod } from "./replace-pods.ts";
 
 interface Archive {
   readonly node: EffectiveNode;
@@ -52,26 +53,29 @@ function isTooOld(observed: ObservedState, pod: ObservedPod | LeavingPod): boole
  * The template's image, if one of its pods is too old. A webhook may have changed the image in the pod itself, and a pod
  * of an earlier template says nothing about this one.
  */
-export function imageToRefuse(observed: ObservedState): string | undefined {
-  const { statefulSet: set, pods } = observed;
-  const isProven = pods.some((pod) => pod.revision === set?.updateRevision && isTooOld(observed, pod));
-  return isProven && set?.upToDate === true ? set.image : undefined;
+function imageToRefuse(observed: ObservedState): string | undefined {
+  const isProven = ({ statefulSet: set, pods }: ObservedPods) =>
+    set?.upToDate === true && pods.some((pod) => pod.revision === set.updateRevision && isTooOld(observed, pod));
+  return [observed, observed.readers].find((one) => one && isProven(one))?.statefulSet?.image;
 }
 
-/** Scales the StatefulSets to zero by a patch, which also works while the spec cannot be applied. */
+/** Scales the StatefulSets to zero by a patch, which also works while the spec cannot be applied. Pods without one are deleted. */
 export async function stopPods(
-  client: Pick<KubeClient, "patch">,
-  { node: { namespace, name: archive }, observed }: Archive,
+  client: Pick<KubeClient, "get" | "patch" | "delete">,
+  { node, observed }: Archive,
   signal: AbortSignal,
 ): Promise<void> {
-  const sets = [
-    { name: childNames(archive).statefulSet, set: observed.statefulSet, refused: imageToRefuse(observed) },
-    { name: readersName(archive), set: observed.readers?.statefulSet, refused: undefined },
+  const { namespace } = node;
+  const groups = [
+    { ...observed, name: childNames(node.name).statefulSet, refused: imageToRefuse(observed) },
+    { ...observed.readers, name: readersName(node.name), refused: undefined },
   ];
-  for (const { name, set, refused } of sets) {
-    if (set === undefined || set.specReplicas === 0) continue;
-    const annotations = { [APPLIED_HASH_ANNOTATION]: null, ...(refused && { [ANNOTATIONS.refusedImage]: refused }) };
-    const body = { metadata: { uid: set.uid, annotations }, spec: { replicas: 0 } };
-    await client.patch({ resource: RESOURCES.StatefulSet, key: { namespace, name } }, body, MERGE_PATCH, signal);
+  for (const { name, statefulSet: set, pods = [], refused } of groups) {
+    if (set === undefined) await Promise.all(pods.map((pod) => replacePod(client, node, pod, signal)));
+    else if (set.specReplicas > 0 || (refused ?? set.refusedImage) !== set.refusedImage) {
+      const annotations = { [APPLIED_HASH_ANNOTATION]: null, ...(refused && { [ANNOTATIONS.refusedImage]: refused }) };
+      const body = { metadata: { uid: set.uid, annotations }, spec: { replicas: 0 } };
+      await client.patch({ resource: RESOURCES.StatefulSet, key: { namespace, name } }, body, MERGE_PATCH, signal);
+    }
   }
 }
