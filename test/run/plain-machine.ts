@@ -44,8 +44,8 @@ export async function preparePlainMachine(): Promise<void> {
   await output("chown", ["-R", `${USER_ID}:${USER_ID}`, join(TREE, HOME)]);
 }
 
-/** The arguments of `env` that run a command as the user, in the clone. */
+/** The arguments of `env` that run a command as the user, in the clone. With `CI`, a missing snapshot fails its test. */
 export function onPlainMachine(...command: readonly string[]): string[] {
-  const variables = [`HOME=${HOME}`, "PATH=/usr/bin", `NODE_EXTRA_CA_CERTS=${AUTHORITIES}`];
+  const variables = [`HOME=${HOME}`, "PATH=/usr/bin", "CI=true", `NODE_EXTRA_CA_CERTS=${AUTHORITIES}`];
   return [...ISOLATED, "bash", "-c", ENTER, TREE, "env", "-i", "-C", CLONE, ...variables, ...command];
 }
