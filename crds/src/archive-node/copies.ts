@@ -62,7 +62,7 @@ export const copies = ({ id, path }: RulePlace) =>
 export const copyState = enumOf(
   {
     description:
-      "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count.",
+      "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`, only from pods of 0.2: enough only with the copies of holders that are too old. `Unknown`: there is no reliable count.",
   },
   ["Unattainable", "TooFew", "Unverified", "Unknown", "Enough", "NoMinimum"],
 );

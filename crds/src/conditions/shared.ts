@@ -30,7 +30,7 @@ export const copiesSufficient = {
     "Some files have fewer verified copies than `minCopies`. `kubectl archive copies ARCHIVE COLLECTION` shows which holder is unreachable or lacks files.",
   Unattainable:
     "There are fewer known holders than `minCopies`. Ask more archives to mirror the collection, as custodians if it is restricted, or lower the number.",
-  Unverified: "Some holders run an earlier release, which reports no verification. Ask them to upgrade.",
+  Unverified: "Only from pods of 0.2: some holders are too old to report verification. Ask them to upgrade.",
   RestoreNeeded:
     "An archive lacks the identity key or files of its backups, so the count proves nothing. See the ArchiveNode that the message names.",
   Pending: "The copies have not been counted yet, or the primary is not running. Wait.",

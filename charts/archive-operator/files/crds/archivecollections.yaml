@@ -813,7 +813,7 @@ spec:
                         - Enough
                         - NoMinimum
                       maxLength: 12
-                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`: enough only with the copies of older releases. `Unknown`: there is no reliable count."
+                      description: "`TooFew`: some files have fewer verified copies than `minCopies`. `Unattainable`: there are fewer known holders than that. `Unverified`, only from pods of 0.2: enough only with the copies of holders that are too old. `Unknown`: there is no reliable count."
                     safety:
                       type: string
                       enum:
