@@ -825,7 +825,7 @@ spec:
                         - single-copy
                         - safe
                       maxLength: 11
-                      description: The state of the collection. The first three are problems. Absent for earlier releases.
+                      description: The state of the collection. The first three are problems.
                     minCopies:
                       type: integer
                       format: int32

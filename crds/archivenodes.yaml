@@ -1952,7 +1952,7 @@ spec:
                       type: string
                       maxLength: 2048
                       minLength: 1
-                      description: "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time and which earlier releases lack. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
+                      description: "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time. Absent: The address of its load balancer, if it has one, else the Service's name in the cluster."
                       x-kubernetes-validations:
                         - rule: self.startsWith('https://')
                           message: "endpoint.advertised must start with https://: nodes support TLS 1.3 only"
@@ -6381,7 +6381,7 @@ spec:
                           - single-copy
                           - safe
                         maxLength: 11
-                        description: The state of the collection. The first three are problems. Absent for earlier releases.
+                        description: The state of the collection. The first three are problems.
                       minCopies:
                         type: integer
                         format: int32

@@ -69,7 +69,7 @@ export const copyState = enumOf(
 
 export const copyFigures = {
   safety: enumOf(
-    { description: "The state of the collection. The first three are problems. Absent for earlier releases." },
+    { description: "The state of the collection. The first three are problems." },
     ["damaged", "orphaned", "at-risk", "unknown", "copying", "single-copy", "safe"],
   ),
   minCopies: count({ description: "Minimum number of copies." }),

@@ -82,7 +82,7 @@ export const endpoint = object(
     optional: {
       advertised: address({
         description:
-          "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time and which earlier releases lack.",
+          "The https URL at which peers connect directly to the `federation` port. With only `endpoint.publicURL`, they use a tunnel, which costs more processor time.",
         absent: "The address of its load balancer, if it has one, else the Service's name in the cluster.",
         cel: peerAddressRules("endpoint-advertised", "endpoint.advertised"),
       }),
