@@ -68,10 +68,15 @@ export const copyState = enumOf(
 );
 
 export const copyFigures = {
-  safety: enumOf(
-    { description: "The state of the collection. The first three are problems." },
-    ["damaged", "orphaned", "at-risk", "unknown", "copying", "single-copy", "safe"],
-  ),
+  safety: enumOf({ description: "The state of the collection. The first three are problems." }, [
+    "damaged",
+    "orphaned",
+    "at-risk",
+    "unknown",
+    "copying",
+    "single-copy",
+    "safe",
+  ]),
   minCopies: count({ description: "Minimum number of copies." }),
   targetCopies: count({ description: "Desired number of copies." }),
   holders: count({

@@ -20,7 +20,7 @@ const small = (path: string) => (path === "/" ? "<title>Choir</title><p>We sing 
 const large = (path: string) => (path.includes(".") ? undefined : `<title>Parish</title><p>${path}</p>${LINKS}`);
 
 const THIS_VERSION = "this version";
-const programOf = async (version: string) => (version === THIS_VERSION ? undefined : await releasedProgram(version));
+const programOf = async (version: string) => (version === THIS_VERSION ? undefined : releasedProgram(version));
 
 test.each([...releasesSince("52d0ad522").map((commit) => [commit, THIS_VERSION]), [THIS_VERSION, LAST_RELEASE]])(
   "waiting and running trials of %s continue in %s",

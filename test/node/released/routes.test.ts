@@ -8,6 +8,8 @@ import { readRecord } from "./records.ts";
 const CHANGED: readonly string[] = [
   // The release returned only hashes as cursors. Numbers were those of older ones.
   "GET /api/v1/collections/{name}/warcs query after: now has pattern:^[0-9a-f]{64}$",
+  // The copies of such a holder no longer count at all. Its state is too-old.
+  "GET /api/v1/collections/{collection}/copies 200 application/json holders[].state: lacks the value unverified",
 ];
 
 test("has the routes of the release, and requires no new input", async () => {
