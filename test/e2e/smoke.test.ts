@@ -21,7 +21,12 @@ import {
 } from "../testkit/cluster/e2e-cluster.ts";
 import { commandsBySection, runSections } from "../testkit/cluster/guide-in-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
-import { canInstallReleased, installReleased, untilRunning } from "../testkit/cluster/released-operator.ts";
+import {
+  canInstallReleased,
+  installReleased,
+  untilRunning,
+  WITHOUT_BROWSER,
+} from "../testkit/cluster/released-operator.ts";
 import { freePort } from "../testkit/free-port.ts";
 import { startWebsite } from "../testkit/servers/website.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -63,6 +68,7 @@ test.runIf(canInstallReleased(cluster))(
     const image = await installReleased(cluster);
     await provideRestrictedNamespace(cluster, NAMESPACE);
     await archives.applyPair(LIBRARY);
+    for (const name of ["library", "annex"]) await archives.patch(name, WITHOUT_BROWSER);
     await archives.ready("archivenode/library", "archivenode/annex");
     await archives.upload("library", old);
     await archives.untilHeld("library-1", old);

@@ -22,7 +22,12 @@ import {
 import { e2eCluster, helm, provideRestrictedNamespace, reinstallOperator } from "../testkit/cluster/e2e-cluster.ts";
 import { applyObjects, federationPeer } from "../testkit/cluster/peering-in-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
-import { canInstallReleased, installReleased, NEVER_PULL, untilRunning } from "../testkit/cluster/released-operator.ts";
+import {
+  canInstallReleased,
+  installReleased,
+  untilRunning,
+  WITHOUT_BROWSER,
+} from "../testkit/cluster/released-operator.ts";
 
 const TEST_MS = 20 * 60_000;
 const POLL = { timeout: CLUSTER_WAIT.deadlineMs, interval: CLUSTER_WAIT.everyMs };
@@ -94,7 +99,7 @@ async function pinnedSpec(image: string): Promise<object> {
 async function createArchives(image: string): Promise<void> {
   const custodians = [{ peerRef: { name: "annex" } }];
   const atAnnex = { matchLabels: { archive: "annex" } };
-  await archives.applyArchive("annex", { collections: [{ name: "own", access: "Public" }] });
+  await archives.applyArchive("annex", { ...WITHOUT_BROWSER, collections: [{ name: "own", access: "Public" }] });
   await applyObjects(
     cluster,
     federationPeer(NAMESPACE, "annex", { nodeRef: { name: "annex" } }),
@@ -105,6 +110,7 @@ async function createArchives(image: string): Promise<void> {
   // Its id must be in the first configuration file of `depot`.
   await archives.ready("archivenode/annex");
   await archives.applyArchive("library", {
+    ...WITHOUT_BROWSER,
     replicas: 2,
     collections: [
       { name: COLLECTION, access: "Public", custodians, exclude: [excluded] },
@@ -112,6 +118,7 @@ async function createArchives(image: string): Promise<void> {
     ],
   });
   await archives.applyArchive("depot", {
+    ...WITHOUT_BROWSER,
     ...(await pinnedSpec(image)),
     collections: [{ name: "default", access: "Private", custodians }],
   });
@@ -216,7 +223,7 @@ describe.runIf(canInstallReleased(cluster))("an installation of the last release
   test("is upgraded without losing an upload, failing a read, or showing what is restricted", async () => {
     await underUploads(async () => {
       // The smoke test upgrades with `--reuse-values`.
-      await helm(cluster, [...helmArguments(cluster.images), ...NEVER_PULL, "--reset-values"]);
+      await helm(cluster, [...helmArguments(cluster.images), "--reset-values"]);
       await untilRunning(archives, UNPINNED, cluster.images?.node.tag);
       await expect.poll(() => volumesOf("depot-0"), POLL).toContain("settings");
       await untilRunning(archives, ["depot-0"], PINNED_TAG);

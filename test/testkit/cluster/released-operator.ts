@@ -8,8 +8,8 @@ import { waitUntil } from "../wait-until.ts";
 import { CLUSTER_WAIT, type DeliveredArchives, kindName } from "./delivered-archives.ts";
 import { type E2eCluster, helm, removeOperator } from "./e2e-cluster.ts";
 
-/** Browser pods would otherwise ask a registry for their image. */
-export const NEVER_PULL = ["--set", "nodeImage.pullPolicy=Never"];
+/** The cluster may lack the browser's image, and a browser pod that cannot start stops the rollout. */
+export const WITHOUT_BROWSER = { browser: { mode: "Never" } };
 
 /** The images are built from the git history, which a shallow clone lacks, and are loaded into a kind cluster. */
 export function canInstallReleased(cluster: E2eCluster): boolean {
@@ -21,7 +21,8 @@ export function canInstallReleased(cluster: E2eCluster): boolean {
 export async function installReleased(cluster: E2eCluster): Promise<string> {
   const kind = await clusterUp(kindName(cluster));
   const [{ images, chart }] = await Promise.all([provideReleased(kind), removeOperator(cluster)]);
-  await helm(cluster, [...helmArguments(images, chart), ...NEVER_PULL]);
+  // Browser pods would otherwise ask a registry for their image.
+  await helm(cluster, [...helmArguments(images, chart), "--set", "nodeImage.pullPolicy=Never"]);
   return `${images.node.repository}:${LAST_RELEASE}`;
 }
 
