@@ -51,7 +51,6 @@ export const OperationError = errorKind("OperationError", {
   /** A read replica could not forward a command. */
   PRIMARY_UNREACHABLE: ({ reason }: { reason: string }) =>
     `this is a read replica, and the primary that runs its commands is unavailable (${reason}); try again later. If this was a withdrawal or a restriction, its pages are still visible`,
-  /** The primary runs a release that accepts no forwarded commands. */
   REPLICA_STARTING: () => "this read replica is still starting; try again when it is ready",
   /** An error from the running node; `message` is a whole sentence. */
   REFUSED: ({ message }: { message: string }) => message,

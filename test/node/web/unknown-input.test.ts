@@ -62,7 +62,11 @@ async function send(method: string, path: string, body?: unknown, type = "applic
     "tus-resumable": "1.0.0",
     ...(body !== undefined && { "content-type": type }),
   };
-  const response = await fetch(`${node.webUrl}${path}`, { method, headers, body: JSON.stringify(body) });
+  const response = await fetch(`${node.webUrl}${path}`, {
+    method,
+    headers,
+    body: typeof body === "string" && type !== "application/json" ? body : JSON.stringify(body),
+  });
   const text = await response.text();
   return { status: response.status, ...(response.status === 400 && text !== "" && (JSON.parse(text) as object)) };
 }
@@ -117,11 +121,20 @@ test("every route refuses an unknown parameter, except the one for OAI-PMH", asy
   }
 });
 
+test.each(["/search.csv", "/search.warc.gz"])("%s refuses a misspelt restriction", async (path) => {
+  const statusOf = async (query: string) => (await fetch(`${node.webUrl}${path}?q=fern&${query}`)).status;
+  expect(await statusOf("scope=local&collection=default&from=2020&sort=newest&collapse=none")).toBe(200);
+  expect([await statusOf("scpoe=local"), await statusOf("colection=default")]).toEqual([400, 400]);
+});
+
 test("every route refuses an unknown field of its body, at any depth", async () => {
   const withBody = [...routes].filter(([, { method, takesFile }]) => !["GET", "HEAD"].includes(method) && !takesFile);
   for (const [name, { method, path, body }] of withBody) {
     // `fetch` sends JSON as plain text unless it is given the type.
     expect.soft([400, 415], name).toContain((await send(method, path, { misspelt: true }, "text/plain")).status);
+    // `curl -d` sends a form.
+    const form = await send(method, path, "misspelt=true", "application/x-www-form-urlencoded");
+    expect.soft([400, 415], name).toContain(form.status);
     expect.soft((await send(method, path, { misspelt: true })).status, name).toBe(400);
     for (const [pointer, value] of misspellings(body ?? {}))
       expect.soft(await send(method, path, value), name).toMatchObject(refusalOf(pointer));

@@ -34,7 +34,8 @@ export interface ResultsFilesOptions extends ConsoleRoutesOptions {
 }
 
 const { limit: _limit, offset: _offset, ...Asked } = SearchQuery.properties;
-const Query = Type.Object(Asked);
+/** A misspelt parameter must not widen a download, or send its query to peers. */
+const Query = Type.Object(Asked, { additionalProperties: false });
 const BATCH_SIZE = 100;
 const COLUMNS = ["time", "address", "title", "collection", "type", "language", "captures", "archived page"];
 const BROKEN_OFF = "INCOMPLETE: this file lacks hits. Download it again, or narrow the search.";
