@@ -1,3 +1,9 @@
+/**
+ * The life of an archive with a bucket and a replica that can be promoted, against a real API server. The tests build on
+ * each other.
+ *
+ * @module-tag system
+ */
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,3 +1,8 @@
+/**
+ * A source replaces a file that has grown. No mirror is left with neither version, and a takedown reaches both.
+ *
+ * @module-tag system
+ */
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";

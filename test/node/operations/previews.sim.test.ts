@@ -430,7 +430,7 @@ test("a preview refuses what the change would refuse, and names only what the ca
   await expect(asking).rejects.toMatchObject({ code: "role-too-low" });
 });
 
-test("a dry run fails on a stopped archive, and never names the change to an earlier release", async () => {
+test("a dry run fails on a stopped archive, and never names the change to a node that lacks the preview", async () => {
   await using folder = await tempDir("dry-run");
   const command = ["withdraw", "a".repeat(64), "--data", folder.path, "--dry-run"];
   expect((await run(...command)).stderr).toContain("needs a running node");
@@ -444,9 +444,8 @@ test("a dry run fails on a stopped archive, and never names the change to an ear
   });
   await new Promise<void>((resolve) => earlier.listen(socketFile(folder.path), resolve));
   const { exitCode, stderr } = await run(...command);
-  const lookups = ["/trash-list", "/peer-self", "/token-list"];
-  expect([exitCode, asked]).toEqual([1, ["/withdraw.preview.strict", ...lookups, "/withdraw.preview"]]);
-  expect(stderr).toContain("nothing was changed");
+  expect([exitCode, asked]).toEqual([1, ["/withdraw.preview.strict"]]);
+  expect(stderr).toContain("unknown");
 });
 
 test("forms ask before they hide or show something, and only then", async () => {

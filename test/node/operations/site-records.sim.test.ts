@@ -63,7 +63,9 @@ test("commands add, change, show and remove sites", async () => {
 test("the calls on a host's note neither change nor return the other fields", async () => {
   const [address, kept] = ["zoo.example", { privateNote: "call Ada", browser: true }];
   await change([{ address, description: "Okapis", creator: "Zoo", ...kept }]);
-  const { json } = await send("PUT", `default/sites/${address}/note`, { title: "Zoo", privateNote: "" });
+  const refused = await send("PUT", `default/sites/${address}/note`, { title: "Zoo", privateNote: "" });
+  expect(refused.json).toMatchObject({ status: 400, field: "/privateNote" });
+  const { json } = await send("PUT", `default/sites/${address}/note`, { title: "Zoo" });
   expect(json).toEqual({ collection: "default", host: address, title: "Zoo" });
   await command(`set ${address} --show featured`);
   expect(await recordOf(address)).toMatchObject({ title: "Zoo", featured: true, creator: "Zoo", ...kept });

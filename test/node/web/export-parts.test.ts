@@ -74,7 +74,8 @@ test.each([
 test("a refusal names an unknown parameter", async () => {
   expect(await (await get("sit=a.example")).json()).toMatchObject({
     status: 400,
-    detail: expect.stringContaining('"sit"') as string,
+    field: "/sit",
+    detail: expect.stringContaining("sit") as string,
   });
 });
 
@@ -88,13 +89,15 @@ test("both exports refuse a reversed period alike, and the form of a site gets a
   expect(await opened.text()).toContain("ends before it begins");
 });
 
-test("the client wayback gets an absolute link to a capture, which shared caches do not keep", async () => {
-  const url = `${node.webUrl}/web/20200601000000id_/http://a.example/`;
-  const { headers } = await fetch(url, { method: "HEAD", headers: { "user-agent": "wayback/0.4.5" } });
-  expect(headers.get("link")).toContain(`<${url.replace("id_", "")}>; rel="memento"`);
-  expect(headers.get("cache-control")).toContain("private");
-  expect((await fetch(url, { method: "HEAD" })).headers.get("link")).toContain("</memento/20200601000000id_/");
-});
+test.each(["wayback/0.4.5", "curl/8.0"])(
+  "below /web/, %s gets an absolute link to a capture, which shared caches do not keep",
+  async (agent) => {
+    const url = `${node.webUrl}/web/20200601000000id_/http://a.example/`;
+    const { headers } = await fetch(url, { method: "HEAD", headers: { "user-agent": agent } });
+    expect(headers.get("link")).toContain(`<${url}>; rel="memento"`);
+    expect(headers.get("cache-control")).toContain("private");
+  },
+);
 
 test.each(["captures", "texts", "links"])("an export of %s continues after each of its rows", async (kind) => {
   const query = `rows=${kind}&site=a.example`;

@@ -66,7 +66,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
     archiveState: () => archive,
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
-    collectionHolders: { full: () => [] },
+    collectionHolders: { full: () => [], plain: () => [] },
     mirrorFiles: async () => undefined,
     groups: { views: () => [] },
     campaigns: { all: () => [] },

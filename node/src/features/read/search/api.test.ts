@@ -69,8 +69,8 @@ test("a collection that only a peer has is searched there, and unknown where no 
 });
 
 const without: PeerHandler = async () => ({ status: 200, body: { ...onePageResponse("other"), collections: ["web"] } });
-/** Earlier versions do not list the collections that they searched. */
-const formerWithout: PeerHandler = async () => {
+/** A plain peer does not list the collections that it searched, so it may have the named one. */
+const plain: PeerHandler = async () => {
   const { stats } = onePageResponse("none", 0);
   const total = { value: 0, relation: "gte" };
   return {
@@ -81,7 +81,8 @@ const formerWithout: PeerHandler = async () => {
 const gone = failingPeer(new Error("no way there"));
 
 test.each([
-  [404, "collection=NAME", { without, formerWithout }],
+  [404, "collection=NAME", { without }],
+  [200, "collection=NAME", { without, plain }],
   [404, "collection=web&collection=NAME", { without }],
   [404, "collection=NAME&scope=local", { peer }],
   [404, "collection=NAME", {}],
