@@ -5314,7 +5314,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Sources; none means all.
+                            description: Sources. As in a NetworkPolicy, none means all.
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5443,7 +5443,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Ports; none means all.
+                            description: Ports. As in a NetworkPolicy, none means all.
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5481,7 +5481,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Destinations; none means all.
+                            description: Destinations. As in a NetworkPolicy, none means all.
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5610,7 +5610,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Ports; none means all.
+                            description: Ports. As in a NetworkPolicy, none means all.
                             items:
                               type: object
                               description: As in a NetworkPolicy.

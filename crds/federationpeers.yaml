@@ -320,7 +320,7 @@ spec:
                       type: array
                       maxItems: 8
                       x-kubernetes-list-type: set
-                      description: "Digests of accepted public keys (SPKI). Absent: Every key that the peer's identity has authorised."
+                      description: "Digests of accepted public keys (SPKI). An empty list adds no requirement. Absent: Every key that the peer's identity has authorised."
                       items:
                         type: string
                         minLength: 1

@@ -395,7 +395,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Only these. Absent: All."
+                      description: "Only these. With an empty list, the policy is not accepted. Absent: All."
                       items:
                         type: string
                         minLength: 1
@@ -455,7 +455,7 @@ spec:
                   type: array
                   maxItems: 16
                   x-kubernetes-list-type: atomic
-                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. Absent: Always."
+                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. An empty list sets no limit. Absent: Always."
                   items:
                     type: object
                     required:

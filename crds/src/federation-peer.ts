@@ -251,7 +251,7 @@ const trust = object(
     optional: {
       pins: set(
         {
-          description: "Digests of accepted public keys (SPKI).",
+          description: "Digests of accepted public keys (SPKI). An empty list adds no requirement.",
           absent: "Every key that the peer's identity has authorised.",
         },
         string(

@@ -83,7 +83,7 @@ export const SyncPolicySpecSchema = object(
         },
         {
           optional: {
-            include: collectionNames("Only these.", "All."),
+            include: collectionNames("Only these. With an empty list, the policy is not accepted.", "All."),
             exclude: collectionNames("Never these; wins over `include`.", "None."),
           },
         },

@@ -51,7 +51,12 @@ export const networkPolicy = object(
         { description: "Additional rules." },
         object(
           { description: "One rule." },
-          { optional: { from: peersOf("Sources; none means all."), ports: portsOf("Ports; none means all.") } },
+          {
+            optional: {
+              from: peersOf("Sources. As in a NetworkPolicy, none means all."),
+              ports: portsOf("Ports. As in a NetworkPolicy, none means all."),
+            },
+          },
         ),
         { maxItems: 8 },
       ),
@@ -59,7 +64,12 @@ export const networkPolicy = object(
         { description: "Additional rules." },
         object(
           { description: "One rule." },
-          { optional: { to: peersOf("Destinations; none means all."), ports: portsOf("Ports; none means all.") } },
+          {
+            optional: {
+              to: peersOf("Destinations. As in a NetworkPolicy, none means all."),
+              ports: portsOf("Ports. As in a NetworkPolicy, none means all."),
+            },
+          },
         ),
         { maxItems: 8 },
       ),

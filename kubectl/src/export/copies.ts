@@ -59,7 +59,7 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
     draft.omit(setting, `it names the peer ${unlabelled}; give the FederationPeer of that the label ${label}`);
     return;
   }
-  // In a SyncPolicy, an empty list stands for all.
+  // `setOf` leaves an empty list out, which would select all.
   if (peers?.length === 0 || include?.length === 0) {
     draft.omit(setting, "it names no peer, or no collection");
     return;

@@ -1,6 +1,22 @@
-import type { SyncPolicy } from "@archivestream/crds";
+import type { FederationPeer, SyncPolicy } from "@archivestream/crds";
 import { expect, test } from "vitest";
+import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
+import { nodeFederation } from "../documents/federation-content.ts";
+import { resolvePeer } from "./resolved-peers.ts";
 import { resolvePolicies } from "./resolved-policies.ts";
+
+const PEER = "a".repeat(64);
+
+/** The federation document of an archive with one peer and one policy. */
+function documentOf(
+  spec: SyncPolicy["spec"],
+  peer: Pick<FederationPeer, "spec" | "status"> = { spec: { nodeID: PEER } },
+) {
+  const metadata = { namespace: "archives", name: "one", uid: "u" };
+  const peers = [resolvePeer({ metadata, ...peer } as FederationPeer, () => undefined)];
+  const policies = resolvePolicies([{ metadata, spec: { nodeSelector: {}, interval: "1h", ...spec } } as SyncPolicy]);
+  return nodeFederation(archiveNode({}), { peers, policies }).federation;
+}
 
 function refusalOf(spec: SyncPolicy["spec"]) {
   const metadata = { namespace: "archives", name: "nightly", uid: "u" };
@@ -19,4 +35,16 @@ test("a time zone that the API server takes and no archive knows is refused", ()
   const refused = refusalOf({ interval: "1h", windows, timeZone: "02:00" });
   expect(refused?.reason).toBe("InvalidSpec");
   expect(refused?.message).toContain("spec.timeZone is 02:00");
+});
+
+test.each<[SyncPolicy["spec"], "policies" | "announcements" | "dryRuns"]>([
+  [{}, "policies"],
+  [{ direction: "Announce" }, "announcements"],
+  [{ mode: "DryRun" }, "dryRuns"],
+])("a policy (%j) with an empty list of collections is refused, and not among a pod's %s", (kind, list) => {
+  const spec = { interval: "1h", peerSelector: {}, ...kind };
+  const empty = { ...spec, collections: { include: [] } };
+  expect(documentOf({ ...spec, collections: { exclude: [] } })[list]).toHaveLength(1);
+  expect(documentOf(empty)[list] ?? []).toEqual([]);
+  expect(refusalOf(empty)?.message).toContain("spec.collections.include is empty");
 });

@@ -131,20 +131,16 @@ export function policyEntry(
   if (!isActive(policy) || policy.timing === undefined) return undefined;
   const from = pairsOf(policy, node, peers).map(({ nodeID }) => nodeID);
   if (from.length === 0) return undefined;
-  const { collections } = policy.object.spec;
+  const { include, exclude = [] } = policy.object.spec.collections ?? {};
   return {
     name: policy.name,
     uid: policy.uid,
     peers: from.toSorted(),
-    ...names("include", collections?.include),
-    ...names("exclude", collections?.exclude),
+    ...(include !== undefined && { include: include.toSorted() }),
+    ...(exclude.length > 0 && { exclude: exclude.toSorted() }),
     ...policy.timing,
     ...limitsOf(policy.object.spec),
   };
-}
-
-function names(field: "include" | "exclude", given: readonly string[] | undefined) {
-  return given === undefined || given.length === 0 ? {} : { [field]: given.toSorted() };
 }
 
 function resolvePolicy(object: SyncPolicy): ResolvedPolicy {
@@ -160,8 +156,8 @@ function resolvePolicy(object: SyncPolicy): ResolvedPolicy {
   return { ...policy, timing: undefined, mirror, refused };
 }
 
-function isNothingLeft({ include = [], exclude = [] }: SyncPolicy["spec"]["collections"] = {}): boolean {
-  return include.length > 0 && include.every((name) => exclude.includes(name));
+function isNothingLeft({ include, exclude = [] }: SyncPolicy["spec"]["collections"] = {}): boolean {
+  return include?.every((name) => exclude.includes(name)) ?? false;
 }
 
 function refusal(spec: SyncPolicy["spec"], timing: PolicyTiming | undefined): ResolvedPolicy["refused"] {
@@ -170,6 +166,11 @@ function refusal(spec: SyncPolicy["spec"], timing: PolicyTiming | undefined): Re
       reason: "InvalidSpec",
       message:
         "spec.mode DryRun counts what would be copied here, and spec.direction Announce copies nothing here; set mode to Enforce or direction to Both",
+    };
+  if (spec.collections?.include?.length === 0)
+    return {
+      reason: "InvalidSpec",
+      message: "spec.collections.include is empty, so it selects nothing; name collections, or remove it to select all",
     };
   if (isNothingLeft(spec.collections))
     return {

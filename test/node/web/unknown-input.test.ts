@@ -165,6 +165,14 @@ test("a misspelt or misplaced selection exports nothing", async () => {
   expect(await send("POST", "/api/v1/operations/export-start", period)).toMatchObject({ status: 400, field: "/from" });
 });
 
+test("a search in an empty list of collections is refused", async () => {
+  const search = { q: "word", collection: [], limit: 10, offset: 0 };
+  await expect(sendNodeCommand(node.dataDir, "search", search as never)).rejects.toThrow(/collection/);
+  await expect(
+    sendNodeCommand(node.dataDir, "search", { ...search, collection: ["default"] } as never),
+  ).resolves.toBeDefined();
+});
+
 test.each([
   "/?misspelt=true",
   "/default/cdx?url=example.org&misspelt=true",

@@ -74,15 +74,11 @@ function overlap(one: ResolvedPolicy, other: ResolvedPolicy): boolean {
   if (!(pulls(one) && pulls(other)) && !(announces(one) && announces(other))) return false;
   const a = one.object.spec.collections ?? {};
   const b = other.object.spec.collections ?? {};
-  const named = namesOf(a) ?? namesOf(b);
+  const named = a.include ?? b.include;
   // When neither policy names its collections, some collection that neither excludes is covered by both.
   return named === undefined || named.some((name) => covers(a, name) && covers(b, name));
 }
 
-function namesOf({ include }: Collections): readonly string[] | undefined {
-  return include === undefined || include.length === 0 ? undefined : include;
-}
-
 function covers(collections: Collections, name: string): boolean {
-  return (namesOf(collections)?.includes(name) ?? true) && !(collections.exclude?.includes(name) ?? false);
+  return (collections.include?.includes(name) ?? true) && !(collections.exclude?.includes(name) ?? false);
 }

@@ -13,7 +13,16 @@ const operation = operationsWith<FeatureNeeds>();
 export const SEARCH_OPERATIONS = {
   search: operation.readOnly({
     summary: "Search the text of the archived pages that the caller may read",
-    input: Type.Object(SearchQuery.properties),
+    input: Type.Object({
+      ...SearchQuery.properties,
+      collection: Type.Optional(
+        Type.Array(SearchQuery.properties.collection.items, {
+          minItems: 1,
+          maxItems: 64,
+          description: "Collections to search. Absent: all that the caller may read",
+        }),
+      ),
+    }),
     output: SearchResultSchema,
     role: "reader",
     in: "any-collection",
