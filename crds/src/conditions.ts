@@ -92,6 +92,8 @@ export const FEDERATION_PEER_CONDITIONS = {
         "`spec.admission` is Blocked, but the peer may still have access. Wait; if this persists, do what the message says.",
       BlockedByAdministrator:
         "An administrator of the archive that the message names has blocked the peer. Unblock it on that archive's page `/peers`.",
+      BlockedUnderOtherID:
+        "The archive has changed its key, and a block of any of its ids applies to all. To admit it, remove the block of the id that the message names.",
       Expired: "`spec.trust.expires` has passed. Extend or remove it.",
       PinMismatch: "Reported only in the Reachable condition.",
     },

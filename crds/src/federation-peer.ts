@@ -403,7 +403,13 @@ export const FederationPeerStatusSchema = object(
   {
     optional: {
       observedGeneration: observedGeneration(),
-      admission: enumOf({ description: "`spec.admission`, or its default." }, ["Approved", "Pending", "Blocked"]),
+      admission: enumOf(
+        {
+          description:
+            "`spec.admission`, or its default. `Blocked` also while every matched node blocks an approved peer.",
+        },
+        ["Approved", "Pending", "Blocked"],
+      ),
       address: address({ description: "The server that nodes connect to first." }),
       displayName: displayName({
         description:

@@ -26,6 +26,9 @@ let objects: FederationObjects;
 let operator: RunningOperator;
 const ids = { alpha: "", beta: "", far: "" };
 
+/** What the pods report about peers that have changed their keys. */
+const formerIDs = new Map<string, string[]>();
+
 const listing = (name: string) => ({ trust: { allowListRefs: [{ name }] }, discovery: { mode: "Propose" as const } });
 const list = (name: string, ...lines: string[]) => objects.allowList(name, lines.join("\n"), "Opaque");
 const listFar = (text: string) => federationObjects({ ...world, ...other }).allowList("far", text);
@@ -52,7 +55,10 @@ beforeAll(async () => {
     advertised: { capabilities: [], endpoints: [PRIVATE_ADDRESS] },
   };
   operator.standIn.reports.set(ADMIN_PATHS.peers, (document: FederationDocument) => ({
-    peers: [...peersReached(document).peers.filter(({ nodeID }) => nodeID !== OUTSIDE), outside],
+    peers: [...peersReached(document).peers.filter(({ nodeID }) => nodeID !== OUTSIDE), outside].map((one) => ({
+      ...one,
+      formerIDs: formerIDs.get(one.nodeID) ?? [],
+    })),
     addresses: [],
   }));
   await Promise.all([list("alpha"), list("beta"), listFar("")]);
@@ -160,4 +166,19 @@ test("an archive keeps its address under the listed id after its key has changed
   await world.quiet();
   expect(before).toHaveLength(1);
   expect(await addresses("beta", ids.alpha)).toEqual(before);
+});
+
+test("the new id in place of the old one leaves one object, which shows a block of the old id", async () => {
+  const present = (await world.node("alpha"))?.status?.nodeID ?? "";
+  const reasons = async () => (await peer(present))?.status?.conditions?.map(({ reason }) => reason);
+  formerIDs.set(present, [ids.alpha]);
+  await list("beta", present);
+  await expect.poll(reasons, SOON).toContain("Connected");
+  await expect.poll(() => peer(ids.alpha), SOON).toBeUndefined();
+
+  await objects.peer("former", { nodeID: ids.alpha, admission: "Blocked" });
+  await expect.poll(reasons, SOON).toEqual(["Accepted", "BlockedUnderOtherID", "NotTrusted"]);
+  expect((await peer(present))?.status).toMatchObject({ admission: "Blocked", nodes: { connected: 0 } });
+  await world.remove("FederationPeer", "former");
+  await expect.poll(reasons, SOON).toContain("Ready");
 });

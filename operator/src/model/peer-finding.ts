@@ -15,7 +15,7 @@ export type Finding =
  * One pod that is connected to the peer is enough. A suspect peer has missed a few probes, which is not an outage yet.
  */
 export function findingOf(pods: readonly FederationReports[], nodeID: string): Finding {
-  const reports = pods.flatMap(({ peers }) => (peers === undefined ? [] : (peersById(peers).get(nodeID) ?? [])));
+  const reports = reportsOn(pods, nodeID);
   const speaking = reports.find(({ state }) => state === "alive" || state === "suspect");
   if (speaking !== undefined) return { state: "connected", report: speaking };
   const failed = reports.find(({ state, failure }) => failure !== undefined || state === "dead");
@@ -23,8 +23,14 @@ export function findingOf(pods: readonly FederationReports[], nodeID: string): F
   return { state: "unreachable", failure: failed.failure ?? SILENT, report: failed };
 }
 
-export function isBlockedAt(pods: readonly FederationReports[], nodeID: string): boolean {
-  return pods.some(({ peers }) => peers !== undefined && peersById(peers).get(nodeID)?.isBlocked === true);
+/** @returns undefined until a pod has reported on the peer */
+export function isBlockedAt(pods: readonly FederationReports[], nodeID: string): boolean | undefined {
+  const reports = reportsOn(pods, nodeID);
+  return reports.length === 0 ? undefined : reports.some(({ isBlocked }) => isBlocked === true);
+}
+
+export function reportsOn(pods: readonly FederationReports[], nodeID: string): readonly PeerReport[] {
+  return pods.flatMap(({ peers }) => (peers === undefined ? [] : (peersById(peers).get(nodeID) ?? [])));
 }
 
 const SILENT: PeerFailure = { reason: "DialFailed", message: "it stopped answering" };

@@ -25,3 +25,10 @@ export function changedPeers(now: AdminPeers | undefined, before: AdminPeers | u
   const ids = new Set([...current.keys(), ...old.keys()]);
   return [...ids].filter((id) => JSON.stringify(current.get(id)) !== JSON.stringify(old.get(id)));
 }
+
+const formerIds = new WeakMap<AdminPeers, ReadonlySet<string>>();
+
+/** The ids that the peers of a page had before they changed their keys. */
+export function formerIdsIn(page: AdminPeers): ReadonlySet<string> {
+  return formerIds.getOrInsertComputed(page, () => new Set(page.peers.flatMap(({ formerIDs = [] }) => formerIDs)));
+}

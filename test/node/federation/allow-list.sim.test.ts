@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import { ADMIN_PATHS } from "../../../node/src/contract/admin/admin-api.ts";
 import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
 import type { AdminPeers } from "../../../node/src/contract/reports/federation-reports.ts";
+import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
+import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
+import { localFiles } from "../../testkit/nodes/archive-node-process.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import { type OperatedMember, operatedArchive } from "../../testkit/nodes/operated-archive.ts";
 import { world } from "../../testkit/simulation/world.ts";
@@ -38,4 +41,24 @@ test("the seed is reached at its private address, and other peers only while the
   await are("direct", "direct");
   await archive.publish({});
   await are("AddressForbidden", "AddressForbidden");
+});
+
+test("a peer that has changed its key is reported with its former id, and as blocked while that id is", async () => {
+  await using peer = await startTestNode({ args: ["--trust", "Public"] });
+  const { keys, token: accessTokenFile } = localFiles(peer.dataDir);
+  const moved = await rotateIdentityKey(keys, new Date());
+  await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
+  await using archive = await operatedArchive(1);
+  const member = archive.members[0] as OperatedMember;
+  await archive.trust([moved.new]);
+  await archive.publish({ peers: [{ nodeID: moved.new, endpoints: [federationUrl(peer.url) ?? ""] }] });
+  await member.start();
+  const reported = async () => ((await member.client.call(ADMIN_PATHS.peers)).json as AdminPeers).peers;
+  await expect.poll(reported, SOON).toMatchObject([{ nodeID: moved.new, formerIDs: [moved.old], state: "alive" }]);
+
+  await archive.trust([moved.new], [moved.old]);
+  await expect.poll(reported, SOON).toMatchObject([{ nodeID: moved.new, formerIDs: [moved.old], isBlocked: true }]);
+  await archive.trust([moved.new]);
+  await expect.poll(reported, SOON).toMatchObject([{ state: "alive" }]);
+  expect((await reported())[0]).not.toHaveProperty("isBlocked");
 });

@@ -46,7 +46,7 @@ export interface OperatedArchive extends AsyncDisposable {
   /** Sends the next federation document to these members only, as if the others were cut off. */
   readonly push: (only: readonly OperatedMember[], content: Partial<FederationDocument>) => Promise<void>;
   /** Like `publish`, for a trust document with these node ids. */
-  readonly trust: (nodeIds: readonly string[]) => Promise<void>;
+  readonly trust: (nodeIds: readonly string[], revoked?: readonly string[]) => Promise<void>;
 }
 
 /** @param shared - a function gives the settings of the member with this name, as does `environment` */
@@ -123,12 +123,12 @@ export async function operatedArchive(
     members,
     publish: (given) => deliver("federation", { peers: [], policies: [], ...given }),
     push: (only, given) => deliver("federation", { peers: [], policies: [], ...given }, only),
-    trust: (ids) =>
+    trust: (ids, revoked = []) =>
       deliver("trust", {
         mode: "Private",
         require: "Key",
         entries: ids.map((nodeID) => ({ nodeID, pins: [] })),
-        revoked: [],
+        revoked,
       }),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };

@@ -533,7 +533,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "`spec.admission`, or its default."
+                  description: "`spec.admission`, or its default. `Blocked` also while every matched node blocks an approved peer."
                 address:
                   type: string
                   maxLength: 2048

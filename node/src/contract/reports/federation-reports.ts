@@ -5,6 +5,7 @@
  */
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../documents/documents.ts";
+import { MAX_MOVES } from "../identity/moves.ts";
 
 const Url = Type.String({ maxLength: 2048 });
 /** Escaped and truncated by the node, because it may contain text from a peer. */
@@ -93,13 +94,15 @@ export const AdminPeersSchema = Type.Object({
       name: Type.Optional(Name),
       /** The identity to which it has moved, signed by its former key or its recovery key. `nodeID` stays valid. */
       successor: Type.Optional(NodeIdSchema),
+      /** The ids that it had before its present one. Absent without any, and in older releases. */
+      formerIDs: Type.Optional(Type.Array(NodeIdSchema, { maxItems: MAX_MOVES })),
       state: PeerStateSchema,
       trust: TrustLevelSchema,
       /** The endpoint that worked last. */
       endpoint: Type.Optional(Url),
       /** The route in use, while the peer is alive. */
       route: Type.Optional(PeerRouteSchema),
-      /** The node refuses it. For a peer of the operator, an administrator of the archive has blocked it. */
+      /** The node refuses it. For a peer of the operator, an administrator has blocked it, or another of its ids is blocked. */
       isBlocked: Type.Optional(Type.Boolean()),
       /** Why it is not alive now; absent when it is, or when nothing is known yet. */
       failure: Type.Optional(PeerFailureSchema),

@@ -40,7 +40,7 @@ test("a discovered node is certified from the moment that it shows a certificate
     names: { of: () => "Library", version: "" },
     gossip: { version: 0, reportedStateOf: () => "unknown", addresses: { report: [] } } as never,
     bans: { of: () => undefined, peers: [] },
-    successions: { current: (id) => id, writtenAs: (id) => id, isFormer: () => false },
+    successions: { current: (id) => id, writtenAs: (id) => id, isFormer: () => false, formerIds: () => [] },
   });
   const signed = recordSigner(Date.now()).record(1);
   table.learn(signed, "proven", "handshake");

@@ -27,7 +27,7 @@ interface ReportParts {
   readonly documents: () => Documents;
   /** The same with the node ids that their owners wrote. */
   readonly written: () => Documents;
-  readonly successions: Pick<Successions, "current" | "writtenAs" | "isFormer">;
+  readonly successions: Pick<Successions, "current" | "writtenAs" | "isFormer" | "formerIds">;
   readonly trust: Pick<Trust, "isVouched" | "vouchersVersion">;
   /** Peers that sent wrong files. */
   readonly bans: Pick<Bans, "of" | "peers">;
@@ -55,6 +55,7 @@ export class GossipReports {
     const { gossip, table, documents, written, successions, trust: vouching, bans, names } = parts;
     const findings = {
       currentId: (nodeId: string) => successions.current(nodeId),
+      formerIds: (nodeId: string) => successions.formerIds(nodeId, table.get(nodeId)?.signed?.record),
       entryOf: (nodeId: string) => table.get(nodeId),
       nameOf: names.of,
       stateOf: gossip.reportedStateOf,

@@ -30,6 +30,7 @@ export interface AddressResult {
 export interface Findings {
   /** The current id of a node that may have moved. */
   readonly currentId: (nodeId: string) => string;
+  readonly formerIds: (currentId: string) => readonly string[];
   readonly entryOf: (nodeId: string) => PeerEntry | undefined;
   readonly nameOf: (nodeId: string) => string;
   readonly stateOf: (nodeId: string) => PeerState;
@@ -38,7 +39,7 @@ export interface Findings {
 
 export function peersReport(
   { trust, federation }: Documents,
-  { currentId, entryOf, nameOf, stateOf, banOf }: Findings,
+  { currentId, formerIds, entryOf, nameOf, stateOf, banOf }: Findings,
   addresses: readonly AddressResult[],
 ): AdminPeers {
   const blocked = new Set(trust?.revoked);
@@ -49,12 +50,14 @@ export function peersReport(
     const successor = currentId(nodeID);
     const entry = entryOf(successor);
     const state = stateOf(successor);
+    const formerIDs = [...formerIds(successor)];
     return {
       nodeID,
       name: nameOf(nodeID),
       state,
       trust: entry?.level ?? ("unknown" as const),
       ...(successor === nodeID ? {} : { successor }),
+      ...(formerIDs.length > 0 && { formerIDs }),
       ...(entry?.lastWorked === undefined ? {} : { endpoint: entry.lastWorked }),
       ...(blocked.has(nodeID) ? { isBlocked: true } : {}),
       ...routeOf(entry, state),

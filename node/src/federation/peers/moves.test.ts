@@ -117,3 +117,17 @@ test("entries of nodes that no document lists any more are evicted for others", 
   }
   expect(moves.former).toEqual(pairs.slice(1).map(([old]) => idOf(old)));
 });
+
+test("former ids come from stored moves and from the record, but not from a forged, second or revoked move", () => {
+  const [first, second, last, thief] = [newKey(), newKey(), newKey(), newKey()];
+  const record = recordOf(last, { moves: [succession(first, second), succession(second, last)] });
+  const former = [first, second].map(idOf).sort();
+  expect(remembers(last).formerIds(idOf(last), record)).toEqual(former);
+  expect(remembers(last, (nodeId) => nodeId === idOf(second)).formerIds(idOf(last), record)).toEqual([]);
+  const forged = { ...succession(thief, last), succession: succession(first, last).succession };
+  expect(remembers(last).formerIds(idOf(last), recordOf(last, { moves: [forged] }))).toEqual([]);
+  const moves = remembers(first);
+  moves.learn(record);
+  expect(moves.formerIds(idOf(last), undefined)).toEqual(former);
+  expect(moves.formerIds(idOf(thief), recordOf(thief, { moves: [succession(first, thief)] }))).toEqual([]);
+});

@@ -82,6 +82,21 @@ export class Moves {
     return followMoves(this.#moveOf, this.#parts.isRevoked)(nodeId);
   }
 
+  /**
+   * The ids that a node had before this one. Its record adds the moves from ids that no document has listed. A stored
+   * move from the same id overrides these, and so does a revocation.
+   */
+  formerIds(nodeId: string, record: PeerRecord | undefined): readonly string[] {
+    const ids = new Set([nodeId, ...this.former.filter((old) => this.current(old) === nodeId)]);
+    for (const move of record === undefined ? [] : movesOf(record).toReversed()) {
+      const { old, new: next } = endsOf(move);
+      if (!ids.has(next) || this.#byOld.has(old) || this.#parts.isRevoked(old)) continue;
+      if (isMoveSigned(move, this.#recoveryKey(old))) ids.add(old);
+    }
+    ids.delete(nodeId);
+    return [...ids].slice(0, MAX_MOVES).sort();
+  }
+
   /** How often the node has moved since it had this id. */
   movesSince(nodeId: string): number {
     return idsFrom(nodeId, this.#moveOf).length - 1;

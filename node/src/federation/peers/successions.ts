@@ -94,6 +94,11 @@ export class Successions {
     return this.#moves.successor(nodeId);
   }
 
+  /** See `Moves`. */
+  formerIds(nodeId: string, record: PeerRecord | undefined): readonly string[] {
+    return this.#moves.formerIds(nodeId, record);
+  }
+
   /** The node's id if a document lists it, or else the newest of its former ids that one does. */
   writtenAs(nodeId: string, isWritten: (nodeId: string) => boolean): string {
     if (isWritten(nodeId)) return nodeId;

@@ -22,7 +22,7 @@ export interface FederationEntries {
   readonly peers: readonly PeerSetting[];
   /** In the order of precedence. */
   readonly policies: readonly PolicySetting[];
-  /** Node ids that administrators have blocked. */
+  /** Node ids that administrators have blocked, and those of the entries for archives that are blocked under any id. */
   readonly blocked: readonly string[];
   readonly members: NonNullable<TrustDocument["members"]>;
   readonly formerMembers?: readonly string[];

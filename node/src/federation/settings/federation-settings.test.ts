@@ -194,3 +194,20 @@ test("a new address is tried first, and a blocked peer keeps its addresses and i
   ]);
   expect(admitted(A, B)).toEqual(["trusted", "pending"]);
 });
+
+test.each([
+  ["former", A, B],
+  ["present", B, A],
+])(
+  "a declared block of a peer's %s id shows on its other entry, and users cannot lift it",
+  async (_id, blocked, listed) => {
+    const trust = { entries: [{ nodeID: listed, pins: [] }], revoked: [blocked] };
+    const { peers, settings, admitted, editTrust } = await archiveWith(trust, {});
+    settings.followMoves({ current: (id) => (id === A ? B : id), onChange: () => {} });
+    await editTrust({ mode: "Public" });
+    expect(peers.list().map(({ admission }) => admission)).toEqual(["blocked"]);
+    await expect(peers.unblock(listed, "")).rejects.toMatchObject({ code: "DOCUMENTS_MANAGED" });
+    await editTrust({ revoked: [] });
+    expect(admitted(listed)).toEqual(["trusted"]);
+  },
+);

@@ -188,9 +188,11 @@ export class FederationSettings implements Component {
   }
 
   #blockedIds(): readonly string[] {
+    const { peers } = this;
     const { blocked } = this.#parts.services.peerMarks;
-    const current = new Set(blocked.map((nodeId) => this.currentId(nodeId)));
-    return [...blocked, ...this.peers.flatMap(({ key }) => (current.has(this.currentId(key)) ? key : []))];
+    const declared = peers.flatMap(({ key, value }) => (value.blocked === true ? key : []));
+    const current = new Set([...blocked, ...declared].map((nodeId) => this.currentId(nodeId)));
+    return [...blocked, ...peers.flatMap(({ key }) => (current.has(this.currentId(key)) ? key : []))];
   }
 
   #declare(): void {

@@ -177,8 +177,11 @@ export class PeerEditor {
 
   async #unblock(nodeId: string, author: string): Promise<void> {
     const { services, federation } = this.#parts;
-    const entry = this.entryOf(nodeId);
-    if (entry?.value.blocked === true) checkUserEntry(federation, "peers", entry);
+    const current = federation.currentId(nodeId);
+    for (const entry of federation.peers) {
+      if (entry.value.blocked === true && federation.currentId(entry.key) === current)
+        checkUserEntry(federation, "peers", entry);
+    }
     for (const id of this.#blocksOf(nodeId)) await services.peerMarks.setBlocked(id, false, author);
   }
 

@@ -15,6 +15,7 @@ import {
   type Step as ObjectStep,
   type StoredPeer,
 } from "./desired-peer.ts";
+import { isLeftover } from "./leftover.ts";
 import { type RuleAdmission, ruleAdmission } from "./rule-admission.ts";
 import type { SilenceTracker } from "./silence-tracker.ts";
 
@@ -61,9 +62,9 @@ interface NextStep {
 }
 
 function decideStep({ silence, clock }: DiscoveryDeps, id: string, view: DiscoveryView | undefined): NextStep {
-  if (view === undefined) {
+  if (view === undefined || isLeftover(view)) {
     silence.forget(id);
-    return { step: { do: "nothing" }, expiresInMs: undefined };
+    return { step: { do: view?.stored === undefined ? "nothing" : "remove" }, expiresInMs: undefined };
   }
   const { expired, leftMs } = silence.update(id, view, clock.monotonicMs());
   const step = nextStep(view, expired);

@@ -27,8 +27,10 @@ export interface PeerAtNode {
   /** Lowest sequence that any pod enforces. */
   readonly sequence: number | undefined;
   readonly finding: Finding;
-  /** The pods report a block, which may be that of an administrator. */
-  readonly isRefused?: boolean;
+  /** The pods block the peer, whatever its object says. Undefined until one has reported on it. */
+  readonly isRefused?: boolean | undefined;
+  /** Another id of the same archive that the node's trust document blocks. */
+  readonly blockedAs?: string | undefined;
   /** Its primary is down or silent, so an earlier connection is no evidence. */
   readonly hasOutage?: boolean;
 }
@@ -118,9 +120,19 @@ function bannedCondition({ peer: { object }, nodes }: PeerView): PeerDecision[] 
   return stored === undefined || isKnown ? [] : [{ type: "Banned", keep: { ...stored, type: "Banned" } }];
 }
 
-function isDialled({ peer }: PeerView): boolean {
-  const { admission, refused, shadowedBy, nodeID } = peer;
-  return admission === "Approved" && refused === undefined && shadowedBy === undefined && nodeID !== undefined;
+/** An approved peer is blocked if every matched node refuses it. Nodes that have not reported keep their state. */
+export function effectiveAdmission({ peer, nodes }: PeerView): ResolvedPeer["admission"] {
+  const { metadata, status } = peer.object;
+  const wasRefused = status?.admission === "Blocked" && status.observedGeneration === metadata.generation;
+  const isRefusedByAll = nodes.length > 0 && nodes.every(({ isRefused = wasRefused }) => isRefused);
+  return peer.admission === "Approved" && isRefusedByAll ? "Blocked" : peer.admission;
+}
+
+function isDialled(view: PeerView): boolean {
+  const { refused, shadowedBy, nodeID } = view.peer;
+  return (
+    effectiveAdmission(view) === "Approved" && refused === undefined && shadowedBy === undefined && nodeID !== undefined
+  );
 }
 
 function acceptedCondition({ peer, invitation, claims, claimFailure }: PeerView): PeerDecision {
@@ -165,8 +177,7 @@ function trustedCondition(view: PeerView): PeerDecision {
   if (peer.admission === "Blocked") return blockedCondition(view);
   const refused = refusalOf(view);
   if (refused !== undefined) return no("NotAccepted", refused.message);
-  if (peer.admission === "Pending")
-    return no("AdmissionPending", "the peer awaits a decision; set spec.admission to Approved or Blocked");
+  if (peer.admission === "Pending") return no("AdmissionPending", pendingMessage(view));
   const expires = peer.object.spec.trust?.expires;
   if (expires !== undefined && Date.parse(expires) <= now.getTime())
     return no("Expired", `trust expired at ${expires}; extend or remove spec.trust.expires`);
@@ -185,6 +196,13 @@ function trustedCondition(view: PeerView): PeerDecision {
       `${archiveNamed(lagging.node)} has not loaded the trust document yet; this takes up to two minutes`,
     );
   return loadedVerdict(view);
+}
+
+function pendingMessage({ peer, successors }: PeerView): string {
+  const successor = successors === undefined ? peer.object.status?.successor?.nodeID : successors[0];
+  return successor === undefined
+    ? "the peer awaits a decision; set spec.admission to Approved or Blocked"
+    : `this is a former id of the archive ${successor}, and a block would apply to that too; delete this object, and decide on the new id`;
 }
 
 /** A mistake in the Secret does not end the trust that its last valid invitation gave. */
@@ -210,28 +228,46 @@ function noNodeMessage({ origin, object }: ResolvedPeer): string {
   return `spec.${spec.nodeName === undefined ? "nodeSelector" : "nodeName"} matches no other ArchiveNode; correct it`;
 }
 
+const REFUSALS: ReadonlySet<string> = new Set(["BlockedByAdministrator", "BlockedUnderOtherID"]);
+
 /** No matched node lags behind its trust document. */
-function loadedVerdict({ peer, nodes }: PeerView): PeerDecision {
+function loadedVerdict(view: PeerView): PeerDecision {
+  const { peer, nodes } = view;
   if (peer.nodeID === undefined || nodes.some(({ trust }) => trust === "unknown"))
     return pending("Trusted", "waiting for the nodes to report their trust documents");
   const refusing = nodes.find(({ isRefused }) => isRefused === true);
+  if (refusing?.blockedAs !== undefined) {
+    const message = `ArchiveNode ${refusing.node} blocks the archive under its other node id ${refusing.blockedAs}; to admit it, delete the FederationPeer that blocks that id, or remove the id from spec.discovery.deny`;
+    return verdict("Trusted", "False", "BlockedUnderOtherID", message);
+  }
   if (refusing !== undefined) {
     const message = `an administrator of ArchiveNode ${refusing.node} has blocked the peer; unblock it on the archive's page /peers`;
     return verdict("Trusted", "False", "BlockedByAdministrator", message);
   }
+  const conditions = peer.object.status?.conditions ?? [];
+  const wasRefused = effectiveAdmission(view) === "Blocked" || conditions.some(({ reason }) => REFUSALS.has(reason));
+  if (wasRefused && nodes.some(({ isRefused }) => isRefused === undefined))
+    return pending("Trusted", "waiting for the nodes to report whether they still block the peer");
   return verdict("Trusted", "True", "Trusted", `every matched node (${nodes.length}) trusts the peer`);
 }
 
 /** Number of matched nodes connected to the peer. Nodes that have not reported yet keep their previous state. */
-export function connectedNodes({ peer, nodes }: Pick<PeerView, "peer" | "nodes">): number {
+export function connectedNodes(view: PeerView): number {
+  const nodes = callingNodes(view);
   const connected = nodes.filter(({ finding }) => finding.state === "connected").length;
   const unknown = nodes.filter(({ finding, hasOutage }) => finding.state === "unknown" && !hasOutage).length;
-  const before = peer.object.status?.nodes?.connected ?? 0;
+  const before = view.peer.object.status?.nodes?.connected ?? 0;
   return Math.max(connected, Math.min(before, connected + unknown));
 }
 
+/** A node that blocks the peer stops observing it, so it would keep its previous state for ever. */
+function callingNodes({ nodes }: PeerView): readonly PeerAtNode[] {
+  return nodes.filter(({ isRefused }) => isRefused !== true);
+}
+
 function reachableCondition(view: PeerView): PeerDecision {
-  const { peer, nodes } = view;
+  const { peer } = view;
+  const nodes = callingNodes(view);
   if (nodes.length === 0) return withoutNodes("Reachable", view);
   if (peer.object.spec.suspend === true)
     return verdict(
@@ -246,7 +282,7 @@ function reachableCondition(view: PeerView): PeerDecision {
       "Reachable",
       "True",
       "Connected",
-      `${connected} of ${nodes.length} matched nodes are connected to the peer`,
+      `${connected} of ${view.nodes.length} matched nodes are connected to the peer`,
     );
   // The stored result ends when every node that could have reported it is down.
   const isLapsed = nodes.every(({ finding, hasOutage }) => finding.state !== "unknown" || hasOutage);

@@ -21,7 +21,7 @@ const found = (findings: readonly Finding[]): PeerAtNode[] =>
     block: "pending",
     sequence: 2,
     finding,
-    isRefused: finding.state !== "unknown" && finding.report.isBlocked === true,
+    isRefused: finding.state === "unknown" ? undefined : finding.report.isBlocked === true,
   }));
 
 function statusOf(
@@ -129,4 +129,37 @@ test("a connection is not reported while the only node that had it is down", () 
   const { conditions, nodes: counts } = peerStatus({ peer: resolvePeer(object, () => undefined), nodes, ...told });
   expect(conditions?.find(({ type }) => type === "Reachable")?.status).toBe("Unknown");
   expect(counts).toEqual({ matched: 1, connected: 0 });
+});
+
+test("a peer that every node blocks is not connected, also after a restart, until one admits it again", () => {
+  const settled = statusOf([CONNECTED]);
+  const after = (status: FederationPeer["status"], nodes: readonly PeerAtNode[]) => {
+    const object = {
+      metadata: { name: "library", generation: 1 },
+      spec: { nodeID: NODE_ID },
+      status,
+    } as FederationPeer;
+    const told = { claims: [], claimFailure: undefined, successors: [], now: NOW };
+    return peerStatus({ peer: resolvePeer(object, () => undefined), nodes, ...told });
+  };
+  const reasons = ({ conditions = [] }: NonNullable<FederationPeer["status"]>) =>
+    conditions.map(({ reason }) => reason);
+  const blocking = found([SILENT]).map((one) => ({ ...one, isRefused: true, blockedAs: "b".repeat(64) }));
+  const blocked = after(settled, blocking);
+  expect(blocked).toMatchObject({ admission: "Blocked", nodes: { connected: 0 } });
+  expect(reasons(blocked)).toEqual(["Accepted", "BlockedUnderOtherID", "NotTrusted"]);
+  expect(after(blocked, found([SILENT]))).toEqual(blocked);
+  expect(reasons(after(settled, [...blocking, ...found([LOST])]))).toContain("DialFailed");
+  expect(reasons(after(blocked, found([CONNECTED])))).toContain("Ready");
+});
+
+test("nobody is asked to block a former id", () => {
+  const object = {
+    metadata: { name: "library", generation: 1 },
+    spec: { nodeID: NODE_ID, admission: "Pending" },
+    status: { successor: { nodeID: "b".repeat(64) } },
+  } as FederationPeer;
+  const told = { claims: [], claimFailure: undefined, successors: undefined, now: NOW };
+  const { conditions } = peerStatus({ peer: resolvePeer(object, () => undefined), nodes: found([SILENT]), ...told });
+  expect(conditions?.find(({ type }) => type === "Ready")?.message).toContain("delete this object");
 });

@@ -3,7 +3,14 @@ import type { FederationPeerConditionType, FederationPeerStatus } from "@archive
 import { cleanName, NO_ADDRESS, shownAddress } from "@archivestream/node/contract";
 import { mergeConditions, type Verdict, wholeSeconds } from "../../model/kstatus.ts";
 import { displayNameOf } from "../../model/peer-names.ts";
-import { connectedNodes, decidePeer, type PeerAtNode, type PeerView, readyOf } from "./conditions.ts";
+import {
+  connectedNodes,
+  decidePeer,
+  effectiveAdmission,
+  type PeerAtNode,
+  type PeerView,
+  readyOf,
+} from "./conditions.ts";
 import { isRefusal } from "./invitation.ts";
 import { successorStatus } from "./successor.ts";
 
@@ -43,7 +50,7 @@ export function peerStatus(view: PeerView): FederationPeerStatus {
   return {
     ...stored,
     observedGeneration: context.generation,
-    admission: view.peer.admission,
+    admission: effectiveAdmission(view),
     ...(address === undefined ? {} : { address }),
     ...invitationAndName(view),
     ...routeOf(view),

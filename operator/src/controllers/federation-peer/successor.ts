@@ -6,8 +6,8 @@ import { API_VERSION, type FederationPeer, type FederationPeerStatus } from "@ar
 import { isAdmittedByListOnly, isAdmittedByRule } from "../../model/admission-rule.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Verdict } from "../../model/kstatus.ts";
+import { reportsOn } from "../../model/peer-finding.ts";
 import { userLabels } from "../../model/peer-objects.ts";
-import { peersById } from "../../model/report-index.ts";
 
 /** Length limit of `status.successor.manifest`. */
 const MAX_MANIFEST_CHARS = 32_768;
@@ -17,7 +17,7 @@ const MAX_NAME_CHARS = 253;
 
 /** @returns the archive's current node ids according to the pods; undefined until a pod has reported on it */
 export function successorsOf(pods: readonly FederationReports[], nodeID: string): readonly string[] | undefined {
-  const reports = pods.flatMap(({ peers }) => (peers === undefined ? [] : (peersById(peers).get(nodeID) ?? [])));
+  const reports = reportsOn(pods, nodeID);
   if (reports.length === 0) return undefined;
   return [...new Set(reports.flatMap(({ successor }) => successor ?? []))].sort();
 }

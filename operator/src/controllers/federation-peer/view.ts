@@ -6,7 +6,7 @@ import { isKnownByAddress } from "../../documents/federation-content.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
 import type { NodeFacts } from "../../model/facts.ts";
 import type { FederationReports } from "../../model/federation-facts.ts";
-import { findingOf, isBlockedAt } from "../../model/peer-finding.ts";
+import { findingOf, isBlockedAt, reportsOn } from "../../model/peer-finding.ts";
 import { hasPeeringOutage } from "../../model/peering-outage.ts";
 import { discoveriesById, peersById } from "../../model/report-index.ts";
 import { peersOf, peersWith, type ResolvedPeer } from "../../model/resolved-peers.ts";
@@ -79,14 +79,18 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
   const member = peer.nodeID === undefined ? undefined : document?.members.get(peer.nodeID);
   const finding = peer.nodeID === undefined ? ({ state: "unknown" } as const) : findingOf(reports(key), peer.nodeID);
   const block = blockAt(node, peer, document, facts(key));
-  const isRefused = peer.nodeID !== undefined && isBlockedAt(reports(key), peer.nodeID);
+  const { nodeID = "" } = peer;
+  const blockedAs = reportsOn(reports(key), nodeID)
+    .flatMap(({ successor = [], formerIDs = [] }) => [successor, formerIDs].flat())
+    .find((id) => id !== nodeID && document?.revoked.has(id));
   return {
     node: node.metadata.name,
     trust: trustAt(document, member, sequence),
     block,
     sequence,
     finding,
-    isRefused,
+    isRefused: blockedAs !== undefined || isBlockedAt(reports(key), nodeID),
+    blockedAs,
     hasOutage: hasPeeringOutage(node.status),
   };
 }

@@ -5,7 +5,7 @@ import type { Authorities } from "../../../model/authorities.ts";
 import type { FederationReports } from "../../../model/federation-facts.ts";
 import type { Verdict } from "../../../model/kstatus.ts";
 import type { Neighbourhood } from "../../../model/neighbourhoods.ts";
-import { findingOf } from "../../../model/peer-finding.ts";
+import { findingOf, isBlockedAt } from "../../../model/peer-finding.ts";
 import { peersById } from "../../../model/report-index.ts";
 import { isApproved, peersOf, uniqueByNodeID } from "../../../model/resolved-peers.ts";
 import { reachableCondition } from "./reachable-condition.ts";
@@ -42,9 +42,9 @@ export function peeringOf(input: PeeringInput): Peering {
   const mine = peersOf(node, neighbourhood.peers).filter((peer) => peer.shadowedBy === undefined);
   const trusted = new Set(federation.trust.trusted.map(({ nodeID }) => nodeID));
   const approved = uniqueByNodeID(mine.filter(isApproved));
-  const dialled = approved.filter(
-    ({ object, origin, nodeID }) => object.spec.suspend !== true && (origin === "Group" || trusted.has(nodeID)),
-  );
+  const dialled = approved
+    .filter(({ object, nodeID }) => object.spec.suspend !== true && isBlockedAt(reports, nodeID) !== true)
+    .filter(({ origin, nodeID }) => origin === "Group" || trusted.has(nodeID));
   const withObject = new Set(approved.map(({ nodeID }) => nodeID));
   const listed = input.allowed.nodeIDs.filter((id) => trusted.has(id) && !withObject.has(id));
   // A listed archive of which no pod knows an address may not exist yet.
