@@ -133,6 +133,8 @@ test("a removed line ends the trust, unless a person has approved the peer; a bl
   await list("alpha", ids.beta, OUTSIDE);
   await expect.poll(() => admission(OUTSIDE), SOON).toBe("Approved");
   expect([await admission(ids.far), await admission(ids.beta)]).toEqual(["Approved", "Blocked"]);
+  // Kubernetes would delete it with its owners.
+  await expect.poll(async () => (await peer(ids.beta))?.metadata.ownerReferences ?? [], SOON).toEqual([]);
   expect(await trusted("alpha")).toEqual([ids.far, OUTSIDE].sort());
 });
 

@@ -35,7 +35,8 @@ const view = (reporters: readonly Reporter[], stored?: StoredPeer): DiscoveryVie
 function stored(reporters: readonly Reporter[], admission?: "Approved" | "Blocked"): StoredPeer {
   const step = nextStep(view(reporters));
   if (step.do !== "apply") throw new Error("nothing to store");
-  return { ...step.object, spec: { ...step.object.spec, ...(admission && { admission }) } } as StoredPeer;
+  const metadata = { ...step.object.metadata, ...(admission === "Blocked" && { ownerReferences: [] }) };
+  return { ...step.object, metadata, spec: { ...step.object.spec, ...(admission && { admission }) } } as StoredPeer;
 }
 
 function ownersAfter(given: DiscoveryView, expired?: ReadonlySet<string>): readonly string[] {
@@ -132,4 +133,15 @@ test("an accepted invitation replaces a discovered peer, unless that is blocked"
   const peers = [resolvePeer(object, () => undefined)];
   expect(nextStep({ ...view([ONE], stored([ONE])), peers })).toEqual({ do: "remove" });
   expect(nextStep({ ...view([ONE], stored([ONE], "Blocked")), peers })).toEqual({ do: "nothing" });
+});
+
+test("a block loses its owners, so that it outlives them, and it stays when a person changes it to Pending", () => {
+  const found = stored([ONE]);
+  const step = nextStep(view([ONE], { ...found, spec: { ...found.spec, admission: "Blocked" } }));
+  expect(step).toMatchObject({ do: "apply", object: { metadata: { ownerReferences: [] }, spec: found.spec } });
+  const blocked = stored([ONE], "Blocked");
+  for (const reporters of [[ONE], []]) expect(nextStep(view(reporters, blocked))).toEqual({ do: "nothing" });
+  const waiting: StoredPeer = { ...blocked, spec: { ...blocked.spec, admission: "Pending" } };
+  expect(nextStep(view([reporter("one", { mode: "Propose" })], waiting))).toEqual({ do: "nothing" });
+  expect(ownersAfter(view([ONE], waiting))).toEqual(["one"]);
 });

@@ -65,7 +65,16 @@ export function nextStep(view: DiscoveryView, expired: ReadonlySet<string> = new
   const authored = replacements(view).filter(({ invitationSecret }) => !(isBlocked && invitationSecret !== undefined));
   if (authored.length > 0)
     return { do: stored !== undefined && authored.some(({ object }) => isAccepted(object)) ? "remove" : "nothing" };
-  return stepByReports(view, expired);
+  return isBlocked ? stepForBlock(view, stored) : stepByReports(view, expired);
+}
+
+/**
+ * A block has no owners. Otherwise it would be deleted with its ArchiveNodes, and a rule would approve the peer when
+ * they are created again.
+ */
+function stepForBlock(view: DiscoveryView, { metadata }: StoredPeer): Step {
+  const hasOwners = (metadata.ownerReferences ?? []).some(({ kind }) => kind === "ArchiveNode");
+  return hasOwners ? { do: "apply", object: desiredPeer(view, [], []) } : { do: "nothing" };
 }
 
 /** The objects that people wrote for the same archive. None replaces the discovered one while a node lists the id and lacks them. */
@@ -91,12 +100,18 @@ function stepByReports(view: DiscoveryView, expired: ReadonlySet<string>): Step 
     const state = reportStateOf(reporter, view);
     return state === "vouches" || (state === "silent" && !expired.has(reporter.node.metadata.uid));
   });
-  if (holding.length === 0) return { do: stored === undefined || isDecided ? "nothing" : "remove" };
+  if (holding.length === 0)
+    return { do: stored === undefined || isDecided || wasBlocked(stored) ? "nothing" : "remove" };
   const endpoints = holding.flatMap(({ reports }) => endpointsOf(reports, nodeID));
   // An object on which a person decided keeps its owners.
   const owners = isDecided ? view.reporters.filter((one) => holding.includes(one) || owns(one, stored)) : holding;
   const object = desiredPeer(view, owners, endpoints);
   return stored !== undefined && isUpToDate(stored, object) ? { do: "nothing" } : { do: "apply", object };
+}
+
+/** A person has changed a block to `Pending`. The pods have yet to report the peer again, and no rule may approve it then. */
+function wasBlocked({ metadata, spec }: StoredPeer): boolean {
+  return spec.admission === "Pending" && (metadata.ownerReferences ?? []).length === 0;
 }
 
 function isDecidedByUser(stored: StoredPeer | undefined): boolean {
