@@ -147,10 +147,26 @@ spec:
                     - rule: "!has(self.matchExpressions) || self.matchExpressions.all(one, one.key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$') && (one.operator in ['In', 'NotIn']) == (has(one.values) && one.values.size() > 0))"
                       message: nodeSelector.matchExpressions[] must have a valid label key; values are required with In and NotIn, and not allowed with Exists and DoesNotExist
                       reason: FieldValueInvalid
+                peerIDs:
+                  type: array
+                  minItems: 1
+                  maxItems: 256
+                  x-kubernetes-list-type: set
+                  description: "The node ids of FederationPeers of this namespace. An id stays valid when the peer changes its key. Naming a peer does not approve it. Absent: `peerSelector` or `mirror` must be set."
+                  items:
+                    type: string
+                    minLength: 64
+                    maxLength: 128
+                    pattern: ^[0-9a-fA-F]{64}$
+                    description: Node id.
+                    x-kubernetes-validations:
+                      - rule: self.matches(r'^[0-9a-fA-F]{64}$')
+                        message: "must be a node id: 64 hexadecimal digits"
+                        reason: FieldValueInvalid
                 peerSelector:
                   type: object
                   x-kubernetes-map-type: atomic
-                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: `mirror` must be set."
+                  description: "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`. Absent: `peerIDs` or `mirror` must be set."
                   properties:
                     matchLabels:
                       type: object
@@ -680,10 +696,14 @@ spec:
                   message: "nodeName and nodeSelector exclude each other: remove one of them"
                   fieldPath: .nodeName
                   reason: FieldValueForbidden
-                - rule: has(self.peerSelector) || has(self.mirror)
-                  message: "peerSelector is required, since an absent one matches nothing: set it; {} matches every FederationPeer"
+                - rule: has(self.peerSelector) || has(self.mirror) || has(self.peerIDs)
+                  message: "peerIDs or peerSelector is required: name peers by node id, or select them; {} matches every FederationPeer"
                   fieldPath: .peerSelector
                   reason: FieldValueRequired
+                - rule: "!has(self.peerIDs) || !(has(self.peerSelector) || has(self.mirror))"
+                  message: "peerIDs, peerSelector and mirror exclude each other: keep one of them"
+                  fieldPath: .peerIDs
+                  reason: FieldValueForbidden
                 - rule: has(self.schedule) != has(self.interval) || has(self.mirror)
                   message: exactly one of schedule and interval must be set
                   reason: FieldValueInvalid

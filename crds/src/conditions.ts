@@ -173,7 +173,7 @@ export const SYNC_POLICY_CONDITIONS = {
       NoMatchingNode:
         "`spec.nodeName` or `spec.nodeSelector` matches no ArchiveNode. Correct it, or create or label one.",
       NoMatchingPeer:
-        "`spec.peerSelector` matches no FederationPeer, or `spec.mirror.peerRef` names none with a node id. Correct it, or create or label one.",
+        "`spec.peerIDs` or `spec.peerSelector` matches no FederationPeer, or `spec.mirror.peerRef` names none with a node id. Correct it, or create or label one.",
       NoMatchingCollection:
         "No matched ArchiveNode has a collection that `spec.collections.include` names. The message names it. Correct it, or add it to an ArchiveNode.",
     },

@@ -463,6 +463,11 @@ export const FederationPeerStatusSchema = object(
           },
         },
       ),
+      formerNodeIDs: set(
+        { description: "Other ids that the archive had before it changed its key. SyncPolicies may name it by these." },
+        nodeID({ description: "Node id." }),
+        { maxItems: 64 },
+      ),
       firstSeenTime: time({ description: "When a node saw it first." }),
       sources: set({ description: "ArchiveNodes that saw it." }, objectName({ description: "Name." }), { maxItems: 8 }),
       trust: object(

@@ -1,7 +1,7 @@
 /** Kind SyncPolicy: which nodes exchange which collections with which peers, when and how fast. */
 import type { Static } from "typebox";
 import type { DeepReadonly, KindDefinition, KubernetesObject } from "./kind.ts";
-import { cron, duration, labelSelector, objectName, timeZone } from "./schema/formats.ts";
+import { cron, duration, labelSelector, nodeID, objectName, timeZone } from "./schema/formats.ts";
 import { cronRule, selectorRule } from "./schema/meaning.ts";
 import { boolean, type CelRule, cel, enumOf, integer, object, set, string } from "./schema/structure.ts";
 import { TRANSFER_COLUMN } from "./schema/transfer-progress.ts";
@@ -26,10 +26,18 @@ const SPEC_RULES: readonly CelRule[] = [
   }),
   cel({
     id: "policy-peer-selector-required",
-    rule: "has(self.peerSelector) || has(self.mirror)",
-    message: "peerSelector is required, since an absent one matches nothing: set it; {} matches every FederationPeer",
+    rule: "has(self.peerSelector) || has(self.mirror) || has(self.peerIDs)",
+    message:
+      "peerIDs or peerSelector is required: name peers by node id, or select them; {} matches every FederationPeer",
     fieldPath: ".peerSelector",
     reason: "FieldValueRequired",
+  }),
+  cel({
+    id: "policy-peer-ids-or-selector",
+    rule: "!has(self.peerIDs) || !(has(self.peerSelector) || has(self.mirror))",
+    message: "peerIDs, peerSelector and mirror exclude each other: keep one of them",
+    fieldPath: ".peerIDs",
+    reason: "FieldValueForbidden",
   }),
   cel({
     id: "policy-schedule-or-interval",
@@ -61,10 +69,19 @@ export const SyncPolicySpecSchema = object(
         absent: "`nodeName` must be set.",
         cel: [selectorRule("policy-node-selector-expressions", "nodeSelector")],
       }),
+      peerIDs: set(
+        {
+          description:
+            "The node ids of FederationPeers of this namespace. An id stays valid when the peer changes its key. Naming a peer does not approve it.",
+          absent: "`peerSelector` or `mirror` must be set.",
+        },
+        nodeID({ description: "Node id." }),
+        { minItems: 1, maxItems: 256 },
+      ),
       peerSelector: labelSelector({
         description:
           "FederationPeers of this namespace; `{}` matches all. Discovered ones carry `archivestream.io/origin: discovered`.",
-        absent: "`mirror` must be set.",
+        absent: "`peerIDs` or `mirror` must be set.",
         cel: [selectorRule("policy-peer-selector-expressions", "peerSelector")],
       }),
       mirror,

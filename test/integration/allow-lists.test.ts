@@ -3,7 +3,7 @@
  *
  * @module-tag system
  */
-import { type FederationPeer, LABELS } from "@archivestream/crds";
+import { type FederationPeer, LABELS, type SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ADMIN_PATHS, type AdminPeers, type FederationDocument } from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -183,4 +183,21 @@ test("the new id in place of the old one leaves one object, which shows a block 
   expect((await peer(present))?.status).toMatchObject({ admission: "Blocked", nodes: { connected: 0 } });
   await world.remove("FederationPeer", "former");
   await expect.poll(reasons, SOON).toContain("Ready");
+});
+
+test("a policy names a peer by the id that it had before, also after a restart, and reports an unknown id", async () => {
+  const present = (await world.node("alpha"))?.status?.nodeID ?? "";
+  const unknown = "e".repeat(64);
+  await objects.policy("named", { nodeName: "beta", peerIDs: [ids.alpha, unknown], interval: "5m", priority: 1 });
+  const first = async () => (await objects.federation("beta")).policies[0];
+  await expect.poll(first, SOON).toMatchObject({ name: "named", peers: [present] });
+  const resolved = async () =>
+    (await world.get<SyncPolicy & KubeObject>("SyncPolicy", "named"))?.status?.conditions?.find(
+      ({ type }) => type === "ResolvedRefs",
+    )?.message;
+  await expect.poll(resolved, SOON).toContain(`no FederationPeer has node id ${unknown};`);
+  const writes = await world.quiet();
+  await operator.restart();
+  await world.quiet();
+  expect((await world.writes()).slice(writes).map(({ objectRef }) => objectRef)).toEqual([]);
 });

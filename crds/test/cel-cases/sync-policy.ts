@@ -27,6 +27,10 @@ export const SYNC_POLICY_CASES: Readonly<Record<string, RuleCases>> = {
     [{ why: "empty matches all", spec: policy({}) }],
     [{ why: "absent", spec: { nodeSelector: {}, interval: "1h" } }],
   ),
+  "policy-peer-ids-or-selector": spol(
+    [{ why: "ids", spec: { nodeSelector: {}, peerIDs: ["a".repeat(64)], interval: "1h" } }],
+    [{ why: "both", spec: policy({ peerIDs: ["a".repeat(64)] }) }],
+  ),
   "policy-schedule-or-interval": spol(
     [
       { why: "interval", spec: policy({}) },

@@ -11,7 +11,7 @@ import { ListedIds } from "./listed-ids.ts";
 import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { isOtherArchive, type OtherArchivePeer } from "./other-archives.ts";
 import { PeerIndex } from "./peer-index.ts";
-import { isApproved, peersWith, type ResolvedPeer, resolvePeer } from "./resolved-peers.ts";
+import { isApproved, peersWith, type ResolvedPeer, resolvedStatusOf, resolvePeer } from "./resolved-peers.ts";
 import { byPrecedence, policiesOf, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
 import { indexByLabels } from "./selector-index.ts";
 
@@ -66,8 +66,8 @@ export class Neighbourhoods {
   readonly #listed: ListedIds;
   readonly #known = new Map<string, Known>();
   /**
-   * Names a namespace when a peer in it has changed although its spec has not: its invitation was read, or an
-   * allow list or another namespace has changed.
+   * Names a namespace when a peer in it has changed although its spec has not: its invitation was read, or
+   * its key, an allow list or another namespace has changed.
    */
   readonly peersChanged = new Topic<string>();
 
@@ -133,8 +133,9 @@ export class Neighbourhoods {
       this.#in(other).referencedBy.add(namespace);
       this.#resolveReferences(other, namespace);
     }
-    const invitation = (peer?: ResolvedPeer) => JSON.stringify(peer?.object.status?.invitation);
-    if (change.type === "updated" && invitation(before) !== invitation(now)) this.peersChanged.publish(namespace);
+    const statusOf = (peer?: ResolvedPeer) => peer && resolvedStatusOf(peer.object);
+    if (change.type === "updated" && now !== undefined && statusOf(before) !== statusOf(now))
+      this.peersChanged.publish(namespace);
   }
 
   #resolveReferences(from: string, to: string): void {
@@ -163,7 +164,7 @@ export class Neighbourhoods {
   }
 
   /**
-   * The part of a namespace that concerns one policy: the policy with its current status, the peers that it selects,
+   * The part of a namespace that concerns one policy: the policy with its current status, the peers that it may select,
    * and the other policies that select one of its nodes.
    */
   ofPolicy(object: SyncPolicy): Neighbourhood & { readonly nodes: readonly ArchiveNode[] } {
@@ -173,11 +174,10 @@ export class Neighbourhoods {
     const nodes = selector === undefined ? [] : this.nodes(metadata.namespace, selector);
     const selecting = new Set(nodes.flatMap((node) => policiesOf(node, policies)));
     const others = [...selecting].filter(({ uid }) => uid !== metadata.uid);
-    const selected = spec.peerSelector === undefined ? [] : peersWithLabels(peers, spec.peerSelector);
     return {
       nodes,
       // Another object for the same archive may take precedence over the one that a mirror names.
-      peers: spec.mirror === undefined ? selected : peers,
+      peers: spec.peerSelector === undefined ? peers : peersWithLabels(peers, spec.peerSelector),
       policies: [...resolvePolicies([object]), ...others].sort(byPrecedence),
     };
   }

@@ -3,7 +3,7 @@
  * object and for others of the same archive, however many peers there are.
  */
 import type { FederationPeer } from "@archivestream/crds";
-import { byPrecedence, type ResolvedPeer } from "./resolved-peers.ts";
+import { byPrecedence, type ResolvedPeer, resolvedStatusOf } from "./resolved-peers.ts";
 
 export class PeerIndex {
   readonly #resolve: (object: FederationPeer) => ResolvedPeer;
@@ -162,15 +162,15 @@ function scopeOf({ origin, onlyFor, object }: ResolvedPeer): string {
   return JSON.stringify([onlyFor, origin === "Invited" && object.spec.invitedBy]);
 }
 
-function outcomeOf({ nodeID, onlyFor, listedBy, endpoints, region, refused }: ResolvedPeer): string {
-  return JSON.stringify([nodeID, onlyFor, listedBy, endpoints, region, refused]);
+function outcomeOf({ nodeID, otherIDs, onlyFor, listedBy, endpoints, region, refused }: ResolvedPeer): string {
+  return JSON.stringify([nodeID, otherIDs, onlyFor, listedBy, endpoints, region, refused]);
 }
 
 /** The parts of an object on which the resolved peer, selectors and owners depend. */
 function isSameButStatus(one: FederationPeer, other: FederationPeer): boolean {
-  const read = ({ uid, generation, labels, ownerReferences }: Readonly<Record<string, unknown>>, invitation: unknown) =>
-    JSON.stringify([uid, generation, labels, ownerReferences, invitation]);
-  return read({ ...one.metadata }, one.status?.invitation) === read({ ...other.metadata }, other.status?.invitation);
+  const read = ({ uid, generation, labels, ownerReferences }: Readonly<Record<string, unknown>>) =>
+    JSON.stringify([uid, generation, labels, ownerReferences]);
+  return read({ ...one.metadata }) === read({ ...other.metadata }) && resolvedStatusOf(one) === resolvedStatusOf(other);
 }
 
 function join(sets: Map<string, Set<string>>, key: string | undefined, name: string): void {

@@ -14,9 +14,11 @@ export function displayNameOf(
 ): string | undefined {
   const { metadata, spec, status } = peer.object;
   const [shown] = findings.flatMap((one) => (one.state === "unknown" ? [] : (shownName(peer, one.report) ?? [])));
-  // The stored name applies until the pods have reported, as after a restart of the operator.
+  // The stored name applies until the pods have reported, as after a restart of the operator. They never report a blocked
+  // peer, so a discovered one, whose name does not come from its spec, keeps it through a decision.
   const isStoredValid =
-    findings.some(({ state }) => state === "unknown") && status?.observedGeneration === metadata.generation;
+    peer.origin === "Discovered" ||
+    (findings.some(({ state }) => state === "unknown") && status?.observedGeneration === metadata.generation);
   const stored = isStoredValid ? status?.displayName : undefined;
   const authored = peer.origin === "Authored" ? cleanName(metadata.name) : undefined;
   return spec.displayName ?? shown ?? oneLine(discovered) ?? stored ?? status?.invitation?.name ?? authored;

@@ -23,6 +23,8 @@ export interface ResolvedPeer {
   readonly admission: "Approved" | "Pending" | "Blocked";
   /** Absent while it is not known: by address only, its ArchiveNode has no identity yet, or its invitation is unread. */
   readonly nodeID: string | undefined;
+  /** The ids that the archive had before `nodeID` or has moved to, as far as they are known. */
+  readonly otherIDs: readonly string[];
   /** The ArchiveNode that it references. */
   readonly nodeRef: ObjectKey | undefined;
   /** Name of the Secret with its invitation. */
@@ -177,6 +179,7 @@ export function resolvePeer(
     origin,
     admission: admissionOf(spec),
     nodeID: spec.nodeID ?? target?.status?.nodeID ?? invitationOf(object, spec)?.nodeID,
+    otherIDs: target === undefined ? reportedIdsOf(object) : (target.status?.formerNodeIDs ?? []),
     nodeRef,
     invitationSecret: spec.invitationRef?.name,
     onlyFor: namedBack ?? (only === undefined ? undefined : [only]),
@@ -185,6 +188,16 @@ export function resolvePeer(
     refused,
     shadowedBy: undefined,
   };
+}
+
+/** The controller of the peer keeps them in the status, so that policies apply before any pod has reported. */
+function reportedIdsOf({ status }: FederationPeer): readonly string[] {
+  return [status?.formerNodeIDs ?? [], status?.successor?.nodeID ?? []].flat();
+}
+
+/** The parts of a peer's status that affect its resolution, in a form that can be compared. */
+export function resolvedStatusOf(object: FederationPeer): string {
+  return JSON.stringify([object.status?.invitation, reportedIdsOf(object)]);
 }
 
 function admissionOf(spec: FederationPeer["spec"]): ResolvedPeer["admission"] {

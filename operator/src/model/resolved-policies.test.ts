@@ -48,3 +48,18 @@ test.each<[SyncPolicy["spec"], "policies" | "announcements" | "dryRuns"]>([
   expect(documentOf(empty)[list] ?? []).toEqual([]);
   expect(refusalOf(empty)?.message).toContain("spec.collections.include is empty");
 });
+
+const NAMED = "b".repeat(64);
+
+test.each<[string, boolean, Pick<FederationPeer, "spec" | "status">]>([
+  ["has the id", true, { spec: { nodeID: NAMED } }],
+  ["had the id", true, { spec: { nodeID: PEER }, status: { formerNodeIDs: [NAMED] } }],
+  ["has moved to the id", true, { spec: { nodeID: PEER }, status: { successor: { nodeID: NAMED } } }],
+  ["has another id", false, { spec: { nodeID: PEER } }],
+  ["is pending", false, { spec: { nodeID: NAMED, origin: "Discovered" } }],
+  ["is blocked", false, { spec: { nodeID: NAMED, admission: "Blocked" } }],
+  ["lacks the role store", false, { spec: { nodeID: NAMED, roles: ["search"] } }],
+])("a policy with peerIDs copies from a peer that %s: %s", (_what, isSelected, peer) => {
+  const { policies } = documentOf({ peerIDs: [NAMED.toUpperCase()] }, peer);
+  expect(policies.map(({ peers }) => peers)).toEqual(isSelected ? [[peer.spec.nodeID]] : []);
+});

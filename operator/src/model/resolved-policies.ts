@@ -20,6 +20,8 @@ export interface ResolvedPolicy {
   readonly name: string;
   readonly uid: string;
   readonly timing: PolicyTiming | undefined;
+  /** `spec.peerIDs` in lower case. */
+  readonly peerIDs?: ReadonlySet<string> | undefined;
   /** Absent for a policy that merges files into collections of the same names. */
   readonly mirror?: ResolvedMirror;
   /** Why the policy is not programmed. The message names the field. */
@@ -46,10 +48,20 @@ export function policiesOf(node: ArchiveNode, policies: readonly ResolvedPolicy[
   return policiesSelecting(policies, labelsWithName(node.metadata));
 }
 
-export function selectsPeer({ object }: ResolvedPolicy, peer: ResolvedPeer): boolean {
+export function selectsPeer({ object, peerIDs }: ResolvedPolicy, peer: ResolvedPeer): boolean {
   const { peerSelector, mirror } = object.spec;
+  if (peerIDs !== undefined) return allIdsOf(peer).some((id) => peerIDs.has(id));
   if (mirror !== undefined) return peer.name === mirror.peerRef.name && peer.nodeID !== undefined;
   return peerSelector !== undefined && matchesLabels(peerSelector, peer.object.metadata.labels);
+}
+
+/** The ids of `spec.peerIDs` that no FederationPeer has. */
+export function unknownPeerIds({ peerIDs }: ResolvedPolicy, peers: readonly ResolvedPeer[]): readonly string[] {
+  return peerIDs === undefined ? [] : [...peerIDs.difference(new Set(peers.flatMap(allIdsOf)))];
+}
+
+function allIdsOf({ nodeID, otherIDs }: ResolvedPeer): readonly string[] {
+  return nodeID === undefined ? [] : [nodeID, ...otherIDs];
 }
 
 /** Peers with which a node exchanges files by this policy: those it trusts and connects to. */
@@ -148,7 +160,8 @@ function resolvePolicy(object: SyncPolicy): ResolvedPolicy {
   const policy = { object, name: metadata.name, uid: metadata.uid };
   if (spec.mirror === undefined) {
     const timing = timingOf(spec);
-    return { ...policy, timing, refused: refusal(spec, timing) };
+    const peerIDs = spec.peerIDs && new Set(spec.peerIDs.map((id) => id.toLowerCase()));
+    return { ...policy, timing, peerIDs, refused: refusal(spec, timing) };
   }
   const mirror = resolveMirror(spec.mirror, spec);
   const refused =

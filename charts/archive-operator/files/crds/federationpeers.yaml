@@ -672,6 +672,17 @@ spec:
                       type: string
                       maxLength: 32768
                       description: The same FederationPeer with the new node id. Replacing this one with it is optional.
+                formerNodeIDs:
+                  type: array
+                  maxItems: 64
+                  x-kubernetes-list-type: set
+                  description: Other ids that the archive had before it changed its key. SyncPolicies may name it by these.
+                  items:
+                    type: string
+                    minLength: 64
+                    maxLength: 128
+                    pattern: ^[0-9a-fA-F]{64}$
+                    description: Node id.
                 firstSeenTime:
                   type: string
                   maxLength: 20

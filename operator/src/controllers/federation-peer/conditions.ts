@@ -29,6 +29,8 @@ export interface PeerAtNode {
   readonly finding: Finding;
   /** The pods block the peer, whatever its object says. Undefined until one has reported on it. */
   readonly isRefused?: boolean | undefined;
+  /** The ids that the archive had before its present one. Undefined until a pod has reported on it. */
+  readonly formerIDs?: readonly string[] | undefined;
   /** Another id of the same archive that the node's trust document blocks. */
   readonly blockedAs?: string | undefined;
   /** Its primary is down or silent, so an earlier connection is no evidence. */

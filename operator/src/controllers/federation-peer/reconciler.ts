@@ -8,7 +8,7 @@ import type { PeerView } from "./conditions.ts";
 import type { ReadInvitation } from "./invitation.ts";
 import { memberStatus } from "./member-status.ts";
 import { type OtherArchiveView, otherArchiveStatus } from "./other-archive-status.ts";
-import { peerStatus } from "./status.ts";
+import { formerIdsOf, peerStatus } from "./status.ts";
 
 export interface FederationPeerReconcilerDeps {
   readonly peers: { get(key: ObjectKey): FederationPeer | undefined };
@@ -54,7 +54,9 @@ async function reportMember(
 ): ReturnType<Reconciler> {
   const reports = peer.metadata.deletionTimestamp === undefined ? deps.groupReports(peer) : undefined;
   if (reports === undefined) return DONE;
-  return requeueAfter(await deps.writeStatus(peer, memberStatus(peer, reports, deps.now()), signal));
+  const view = deps.view(peer);
+  const status = { ...memberStatus(peer, reports, deps.now()), ...(view && formerIdsOf(view)) };
+  return requeueAfter(await deps.writeStatus(peer, status, signal));
 }
 
 async function reportOtherArchive(

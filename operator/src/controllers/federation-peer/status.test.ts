@@ -163,3 +163,16 @@ test("nobody is asked to block a former id", () => {
   const { conditions } = peerStatus({ peer: resolvePeer(object, () => undefined), nodes: found([SILENT]), ...told });
   expect(conditions?.find(({ type }) => type === "Ready")?.message).toContain("delete this object");
 });
+
+test("a discovered peer keeps its name and its former ids when it is blocked", () => {
+  const kept = { displayName: "Town", formerNodeIDs: ["b".repeat(64)] };
+  const object = {
+    metadata: { name: "gp-peer", generation: 2 },
+    spec: { nodeID: NODE_ID, origin: "Discovered", admission: "Blocked" },
+    status: { ...kept, observedGeneration: 1 },
+  } as unknown as FederationPeer;
+  const told = { claims: [], claimFailure: undefined, successors: undefined, now: NOW };
+  expect(peerStatus({ peer: resolvePeer(object, () => undefined), nodes: found([SILENT]), ...told })).toMatchObject(
+    kept,
+  );
+});

@@ -15,11 +15,13 @@ import { isRefusal } from "./invitation.ts";
 import { successorStatus } from "./successor.ts";
 
 const SOURCES_SHOWN = 8;
+const MAX_FORMER_IDS = 64;
 
 export function peerStatus(view: PeerView): FederationPeerStatus {
   const { metadata, status = {} } = view.peer.object;
   const {
     successor: _successor,
+    formerNodeIDs: _former,
     address: _address,
     displayName: _name,
     route: _route,
@@ -56,6 +58,7 @@ export function peerStatus(view: PeerView): FederationPeerStatus {
     ...routeOf(view),
     ...advertisedOf(view),
     ...successorStatus(view.peer.object, view.successors),
+    ...formerIdsOf(view),
     nodes: { matched: view.nodes.length, connected: connectedNodes(view) },
     ...(isSeen ? { firstSeenTime: stored.firstSeenTime ?? wholeSeconds(view.now) } : {}),
     ...(sources.length === 0 ? {} : { sources }),
@@ -77,6 +80,17 @@ function invitationAndName(view: PeerView): Pick<FederationPeerStatus, "invitati
   const current = { ...view.peer, object: { ...object, status: { ...status, ...invitation } } };
   const displayName = displayNameOf(current, findings, view.discoveredName);
   return { ...invitation, ...(displayName === undefined ? {} : { displayName }) };
+}
+
+/** The stored ids are kept while a node has not reported, because it may be the only one that knows them. */
+export function formerIdsOf({
+  peer,
+  nodes,
+}: Pick<PeerView, "peer" | "nodes">): Pick<FederationPeerStatus, "formerNodeIDs"> {
+  const stored = peer.object.status?.formerNodeIDs ?? [];
+  const known = nodes.length === 0 ? stored : nodes.flatMap(({ formerIDs = stored }) => formerIDs);
+  const ids = [...new Set(known)].filter((id) => id !== peer.nodeID).sort();
+  return ids.length === 0 ? {} : { formerNodeIDs: ids.slice(0, MAX_FORMER_IDS) };
 }
 
 const ROUTES = { direct: "Direct", tunnel: "Tunnel", reverse: "Reverse", relay: "Relay" } as const;

@@ -80,7 +80,8 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
   const finding = peer.nodeID === undefined ? ({ state: "unknown" } as const) : findingOf(reports(key), peer.nodeID);
   const block = blockAt(node, peer, document, facts(key));
   const { nodeID = "" } = peer;
-  const blockedAs = reportsOn(reports(key), nodeID)
+  const reported = reportsOn(reports(key), nodeID);
+  const blockedAs = reported
     .flatMap(({ successor = [], formerIDs = [] }) => [successor, formerIDs].flat())
     .find((id) => id !== nodeID && document?.revoked.has(id));
   return {
@@ -91,6 +92,7 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
     finding,
     isRefused: blockedAs !== undefined || isBlockedAt(reports(key), nodeID),
     blockedAs,
+    formerIDs: reported.length === 0 ? undefined : reported.flatMap(({ formerIDs = [] }) => formerIDs),
     hasOutage: hasPeeringOutage(node.status),
   };
 }

@@ -137,7 +137,8 @@ function adjustedValues({ interval, limits }: SyncPolicy["spec"]): readonly stri
   ];
 }
 
-function resolvedCondition({ policy, nodes, matchedPeers, unknownCollections }: PolicyStatusInput): PolicyVerdict {
+function resolvedCondition(input: PolicyStatusInput): PolicyVerdict {
+  const { policy, nodes, matchedPeers, unknownPeers = [], unknownCollections } = input;
   const { nodeName } = policy.object.spec;
   if (nodes.length === 0)
     return verdict(
@@ -151,6 +152,10 @@ function resolvedCondition({ policy, nodes, matchedPeers, unknownCollections }: 
   const owner = policy.object.spec.mirror?.peerRef.name;
   if (matchedPeers === 0 && owner !== undefined) {
     const message = `FederationPeer ${owner} does not exist or has no node id yet; create it, or correct spec.mirror.peerRef. A mirror that has started keeps its files and last rules`;
+    return verdict("ResolvedRefs", "False", "NoMatchingPeer", message);
+  }
+  if (unknownPeers.length > 0) {
+    const message = `no FederationPeer has node id ${listNames(unknownPeers)}; correct spec.peerIDs, or add the peer`;
     return verdict("ResolvedRefs", "False", "NoMatchingPeer", message);
   }
   if (matchedPeers === 0)

@@ -16,6 +16,7 @@ import {
   type ResolvedPolicy,
   selectsNode,
   selectsPeer,
+  unknownPeerIds,
 } from "../../model/resolved-policies.ts";
 import { type Conflicts, conflictsOf } from "./conflicts.ts";
 import { whyNotConnected } from "./owner-connection.ts";
@@ -56,6 +57,8 @@ export interface PolicyView {
   readonly policy: ResolvedPolicy;
   readonly nodes: readonly PolicyAtNode[];
   readonly matchedPeers: number;
+  /** Node ids that the policy names but no FederationPeer has. */
+  readonly unknownPeers?: readonly string[];
   /** Node id of the owner of a mirror. */
   readonly owner?: string | undefined;
   /** Names of FederationPeers, by node id. */
@@ -85,6 +88,7 @@ export function policyViewOf(object: SyncPolicy, input: PolicyViewInput): Policy
     policy,
     nodes: matched.map((node) => atNode(node, policy, input)),
     matchedPeers: peers.filter((peer) => selectsPeer(policy, peer)).length,
+    unknownPeers: unknownPeerIds(policy, peers),
     owner: ownerOf(policy, peers),
     peerNames: new Map(peers.map(({ nodeID, name }) => [nodeID, name])),
     unknownCollections: unknownCollections(policy, matched, input),
