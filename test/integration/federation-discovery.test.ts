@@ -109,6 +109,14 @@ test("an approval survives the next write, reaches the trust document, and stays
   expect((await peer(FOUND))?.spec.admission).toBe("Approved");
 });
 
+test("the discovery and the admission have one Event each, although the operator has restarted", async () => {
+  type Event = KubeObject & { readonly reason: string; readonly series?: object };
+  const { items } = await world.admin.list<Event>(EVENTS, { namespace: NAMESPACE }, world.signal);
+  const ofTrust = items.filter(({ reason }) => reason.startsWith("Peer"));
+  expect(ofTrust.map(({ reason }) => reason).sort()).toEqual(["PeerAdmitted", "PeerDiscovered"]);
+  expect(ofTrust.filter(({ series }) => series !== undefined)).toEqual([]);
+});
+
 test("an accepted authored object for the same archive removes the discovered one", async () => {
   const authored = {
     apiVersion: "archivestream.io/v1alpha1",

@@ -38,6 +38,7 @@ function announcing({ client, namespace, past, signal }: ProxiedNamespace) {
     write: createAnnouncedStatus({
       write: createStatusWriter({ ...writer, minIntervalMs: 0 }),
       announce: createEventRecorder(recorder),
+      clock,
       notes: transitionNotes,
     }),
     told: async () => {

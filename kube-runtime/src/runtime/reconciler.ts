@@ -8,9 +8,10 @@ export type ReconcileResult =
 
 export const DONE: ReconcileResult = { kind: "done" };
 
-/** @param delayMs - undefined when only an event can bring work */
-export function requeueAfter(delayMs: number | undefined): ReconcileResult {
-  return delayMs === undefined ? DONE : { kind: "requeueAfter", delayMs };
+/** @param delaysMs - the shortest applies; all are undefined when only an event can bring work */
+export function requeueAfter(...delaysMs: readonly (number | undefined)[]): ReconcileResult {
+  const given = delaysMs.filter((delayMs) => delayMs !== undefined);
+  return given.length === 0 ? DONE : { kind: "requeueAfter", delayMs: Math.min(...given) };
 }
 
 /** Level-triggered: the triggering event is not an input, and every run is idempotent. */

@@ -54,3 +54,8 @@ export function notesOfReport(badWhenTrue: readonly string[], waiting: readonly 
     return notesOf({ types: ["Ready", ...badWhenTrue], badWhenTrue: new Set(badWhenTrue), isQuiet }, before, after);
   };
 }
+
+/** Whether a condition has one of these types and reasons, each written as `Type/Reason`. */
+export function hasReason({ conditions = [] }: Conditioned, wanted: readonly string[]): boolean {
+  return conditions.some(({ type, reason }) => wanted.includes(`${type}/${reason}`));
+}

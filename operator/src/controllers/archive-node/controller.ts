@@ -42,7 +42,7 @@ import { createArchiveNodeReconciler } from "./reconciler.ts";
 import type { References } from "./references/references.ts";
 import { Rollouts } from "./rollout/rollouts.ts";
 import { SettingsIssuer } from "./settings/settings-issuer.ts";
-import { transitionNotes } from "./status/transitions.ts";
+import { isPropagating, transitionNotes } from "./status/transitions.ts";
 
 export interface ArchiveNodeParts {
   readonly settings: OperatorSettings;
@@ -118,7 +118,7 @@ export function archiveNodeController(context: ControllerContext, parts: Archive
     children: new Children(context),
     watchBlocker: (node, blocked) => foreignObjects.follow(node, blocked),
     awaitsFirstPoll: (key) => !admin.poller.has(keyText(key)) && podsOf(key).some(({ ready }) => ready),
-    writeStatus: statusWriter(context, "ArchiveNode", transitionNotes),
+    writeStatus: statusWriter(context, "ArchiveNode", transitionNotes, isPropagating),
     deletion: {
       deleteData: (key, signal) => dataRetention.deleteData(key, signal),
       updateFinalizer: (node, signal) => updateDepartureFinalizer(departure, node, signal),

@@ -230,7 +230,7 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   if (done.blocked === undefined && isReportedAsStarting(stored) && deps.awaitsFirstPoll(node))
     return requeueAfter(FIRST_POLL_RECHECK_MS);
   const deferredMs = await deps.writeStatus(stored, status, signal);
-  return requeueAfter(deferredMs ?? requeueMs({ ...outcome, observed, rolloutMs: report.recheckMs }, status));
+  return requeueAfter(deferredMs, requeueMs({ ...outcome, observed, rolloutMs: report.recheckMs }, status));
 }
 
 /** Whether the status covers this generation, and no pod has ever responded. */

@@ -1,8 +1,7 @@
 /** Wires the FederationPeer controller: its event sources and inputs. */
-import type { FederationPeer, FederationPeerStatus } from "@archivestream/crds";
+import type { FederationPeer } from "@archivestream/crds";
 import { type KubeObject, keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
-import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import { isKnownByAddress } from "../../documents/federation-content.ts";
@@ -14,7 +13,6 @@ import { memberPeersOf, type ResolvedPeer, selects } from "../../model/resolved-
 import { peersOfNode } from "../../wiring/affected-objects.ts";
 import { watchNamed } from "../../wiring/named-objects.ts";
 import { statusWriter } from "../../wiring/status-writer.ts";
-import { notesOfReport } from "../../wiring/transitions.ts";
 import {
   keysIn,
   nodeSources,
@@ -24,6 +22,7 @@ import {
   relatedSources,
 } from "../../wiring/watches.ts";
 import { type ControllerContext, viewOfPeer, type WiredController } from "../../wiring/wiring.ts";
+import { isConnecting, peerNotes } from "./events.ts";
 import { readInvitation } from "./invitation.ts";
 import { createFederationPeerReconciler } from "./reconciler.ts";
 import { viewOf } from "./view.ts";
@@ -86,7 +85,7 @@ export function federationPeerController(context: ControllerContext): WiredContr
         );
         return readInvitation(peer, name, secret);
       },
-      writeStatus: statusWriter(context, "FederationPeer", namedNotes),
+      writeStatus: statusWriter(context, "FederationPeer", peerNotes, isConnecting),
       now: context.now,
     }),
     sources: [
@@ -101,17 +100,6 @@ export function federationPeerController(context: ControllerContext): WiredContr
     ],
     backgrounds: [secrets.background],
   };
-}
-
-const notes = notesOfReport(
-  ["Moved", "Banned", "Shadowed"],
-  ["Suspended", "Blocked", "AdmissionPending", "NotApproved", "Leaving", "Pending", "NewIdentity"],
-);
-
-/** The name is quoted, because the peer may have chosen it. */
-function namedNotes(before: FederationPeerStatus | undefined, after: FederationPeerStatus): readonly EventNote[] {
-  const name = after.displayName === undefined ? "" : ` (peer ${JSON.stringify(after.displayName)})`;
-  return notes(before, after).map((event) => ({ ...event, note: `${event.note}${name}` }));
 }
 
 /** Peers whose report changed, plus the peers known only by address if the reported addresses changed. */

@@ -41,7 +41,11 @@ export function memberStatus(peer: FederationPeer, reports: GroupReports, now: D
     observedGeneration: generation,
     admission: approved ? "Approved" : "Pending",
     ...(member === undefined
-      ? { ...given("displayName", stored.displayName), ...given("address", stored.address) }
+      ? {
+          ...given("displayName", stored.displayName),
+          ...given("address", stored.address),
+          ...(stored.admission === "Blocked" && { admission: stored.admission }),
+        }
       : shownOf(member)),
     nodes: { matched: 1, connected: reachable.status === "True" ? 1 : 0 },
     conditions: mergeConditions(stored.conditions ?? [], verdicts, { generation, now }),

@@ -24,7 +24,7 @@ export interface FederationPeerReconcilerDeps {
     peer: FederationPeer | undefined,
     signal: AbortSignal,
   ) => Promise<ReadInvitation | undefined>;
-  /** @returns the requeue delay in milliseconds if the write was deferred */
+  /** @returns the requeue delay in milliseconds if the write was deferred, or a Warning is held */
   readonly writeStatus: (
     peer: FederationPeer,
     status: FederationPeerStatus,
@@ -43,7 +43,7 @@ export function createFederationPeerReconciler(deps: FederationPeerReconcilerDep
     if (peer === undefined || view === undefined) return DONE;
     const now = deps.now();
     const deferredMs = await deps.writeStatus(peer, peerStatus({ ...view, invitation, now }), signal);
-    return requeueAfter(deferredMs ?? untilExpiry(peer, now));
+    return requeueAfter(deferredMs, untilExpiry(peer, now));
   };
 }
 

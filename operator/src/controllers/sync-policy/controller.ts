@@ -1,11 +1,11 @@
 /** Wires the SyncPolicy controller: its event sources and inputs. */
+import type { SyncPolicyStatus } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { topicSource } from "@archivestream/kube-runtime/runtime/sources.ts";
 import { nodeOfCollection } from "../../model/collection-index.ts";
 import type { FactChange } from "../../model/facts.ts";
 import { policiesOfNode } from "../../wiring/affected-objects.ts";
 import { statusWriter } from "../../wiring/status-writer.ts";
-import { notesOfReport } from "../../wiring/transitions.ts";
 import {
   collectionSources,
   inNamespaceOf,
@@ -17,6 +17,7 @@ import {
   relatedSources,
 } from "../../wiring/watches.ts";
 import { type ControllerContext, viewOfPolicy, type WiredController } from "../../wiring/wiring.ts";
+import { awaitsPeers, policyNotes } from "./events.ts";
 import { createSyncPolicyReconciler } from "./reconciler.ts";
 import { policyViewOf } from "./view.ts";
 
@@ -39,11 +40,7 @@ export function syncPolicyController(context: ControllerContext): WiredControlle
               ...viewOfPolicy(context, policy),
               declared: (node) => context.collections.namesAt(node),
             }),
-      writeStatus: statusWriter(
-        context,
-        "SyncPolicy",
-        notesOfReport(["Conflicted", "CopyingStopped", "ConsentPending"], ["Suspended", "Pending"]),
-      ),
+      writeStatus: statusWriter<SyncPolicyStatus>(context, "SyncPolicy", policyNotes, awaitsPeers),
       now: context.now,
     }),
     sources: [

@@ -12,7 +12,7 @@ export interface SyncPolicyReconcilerDeps {
   readonly policies: { get(key: ObjectKey): SyncPolicy | undefined };
   /** Undefined when the policy is gone or being deleted, or when another operator reports on it. */
   readonly view: (policy: SyncPolicy) => PolicyView | undefined;
-  /** @returns the requeue delay in milliseconds if the write was deferred */
+  /** @returns the requeue delay in milliseconds if the write was deferred, or a Warning is held */
   readonly writeStatus: (
     policy: SyncPolicy,
     status: SyncPolicyStatus,

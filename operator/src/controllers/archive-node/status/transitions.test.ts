@@ -88,3 +88,9 @@ test("the end of backups causes an Event", () => {
   expect(noted(backedUp, { effective })).toEqual([expect.stringMatching(/^Warning .* no more backups/)]);
   expect([noted(backedUp, backedUp), noted({ effective }, { effective })]).toEqual([[], []]);
 });
+
+test("a new identity key causes an Event, and the first one does not", () => {
+  const [first, second] = [{ nodeID: "a".repeat(64) }, { nodeID: "b".repeat(64) }];
+  expect(transitionNotes(first, second)).toMatchObject([{ type: "Normal", reason: "KeyChanged" }]);
+  expect([noted({}, first), noted(second, second)]).toEqual([[], []]);
+});

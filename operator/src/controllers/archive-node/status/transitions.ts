@@ -1,7 +1,7 @@
 /** Which changes of an ArchiveNode's status are worth an Event. Pure. */
 import type { ArchiveNodeConditionType, ArchiveNodeStatus, Condition } from "@archivestream/crds";
 import type { EventNote } from "@archivestream/kube-runtime/runtime/event-recorder.ts";
-import { notesOf } from "../../../wiring/transitions.ts";
+import { hasReason, notesOf } from "../../../wiring/transitions.ts";
 import { unmergedWarning } from "../promotion/former-primaries.ts";
 import { crawlNotes } from "./crawl-results.ts";
 
@@ -77,7 +77,20 @@ export function transitionNotes(before: ArchiveNodeStatus | undefined, after: Ar
     ...rolloutNotes(before, after),
     ...backupNotes(before, after),
     ...unmergedNotes(before, after),
+    ...keyNotes(before, after),
   ];
+}
+
+/** Whether the archive is not ready only because a document is on its way to the pods. */
+export function isPropagating(status: ArchiveNodeStatus): boolean {
+  if (hasReason(status, ["Ready/TrustNotSynced"])) return hasReason(status, ["TrustSynced/Propagating"]);
+  return hasReason(status, ["Ready/ConfigNotSynced"]) && hasReason(status, ["ConfigSynced/Propagating"]);
+}
+
+function keyNotes(before: ArchiveNodeStatus | undefined, { nodeID }: ArchiveNodeStatus): EventNote[] {
+  if (before?.nodeID === undefined || nodeID === undefined || nodeID === before.nodeID) return [];
+  const note = `the archive has a new identity key: its node id changed from ${before.nodeID} to ${nodeID}`;
+  return [{ type: "Normal", reason: "KeyChanged", action: "Reconcile", note }];
 }
 
 /** The condition and its alert end with the backups, although nobody may have touched the ArchiveNode. */
