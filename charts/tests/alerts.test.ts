@@ -39,6 +39,7 @@ const unready = (kind: string, after: number): Case => ({
   healthy: { [ofObject("Other", "Ready")]: "1x90" },
   after,
 });
+const failingPeers = (reason: string) => ofObject("SyncPolicy", "PeersFailing").replace("{", `{reason="${reason}",`);
 const rollout = (state: string, reason: string) =>
   `archivestream_rollout_archives{wave="canary",state="${state}",reason="${reason}",${OPERATOR}}`;
 const inState = (state: string) => `archivestream_node_info{node="archives/alpha",state="${state}",${OPERATOR}}`;
@@ -84,6 +85,11 @@ const CASES: Readonly<Record<string, Case>> = {
   ArchiveQuotaNearlyFull: over(collection("quota_used_ratio"), "0.91x60", "0.89x60", 16),
   ArchivePeerUnhealthy: unready("FederationPeer", 61),
   ArchiveSyncPolicyNotReady: unready("SyncPolicy", 61),
+  ArchiveSyncPolicyStale: {
+    fault: { [failingPeers("Stale")]: "1x60" },
+    healthy: { [failingPeers("Failing")]: "1x60", [ofObject("SyncPolicy", "Ready")]: "1x60" },
+    after: 16,
+  },
   ArchiveCollectionNotReady: unready("ArchiveCollection", 16),
   ArchiveCrawlUnhealthy: unready("Crawl", 31),
   ArchiveOperatorsOfOneClass: over(`archivestream_rival_operators{${OPERATOR}}`, "1x60", "0x60", 3),

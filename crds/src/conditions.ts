@@ -232,6 +232,15 @@ export const SYNC_POLICY_CONDITIONS = {
       "Present with `spec.replication`, and for a mirror whose owner sets a number of copies: every file has `minCopies` verified copies. Does not gate Ready.",
     reasons: copiesSufficient,
   },
+  PeersFailing: {
+    meaning: "Present and True only while copying from some peer keeps failing. Does not gate Ready.",
+    reasons: {
+      Failing:
+        "Runs have failed for five minutes. The message names peers and causes: repair the connection, or correct the policy.",
+      Stale:
+        "Two scheduled runs have passed without a success. The message names peers and causes: repair the connection, or correct the policy.",
+    },
+  },
   CopyingStopped: {
     meaning: "Present and True only while restrictions of a peer's collection stop the policy.",
     reasons: {

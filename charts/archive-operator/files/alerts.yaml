@@ -169,7 +169,7 @@ groups:
             It is unreachable, not trusted or banned, or its block is not in effect. kubectl archive why federationpeer/NAME says which.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivepeerunhealthy
       - alert: ArchiveSyncPolicyNotReady
-        expr: max by (object) (archivestream_object_trouble{kind="SyncPolicy"}) > 0
+        expr: max by (object) (archivestream_object_trouble{kind="SyncPolicy",type="Ready"}) > 0
         for: 1h
         labels: { severity: warning, namespace: '{{ reReplaceAll "/.*" "" $labels.object }}' }
         annotations:
@@ -177,6 +177,16 @@ groups:
           description: >-
             Files may not be copied. kubectl archive why syncpolicy/NAME, or the condition Ready, names the cause.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivesyncpolicynotready
+      # The archive compares its last success with the interval or schedule of the policy.
+      - alert: ArchiveSyncPolicyStale
+        expr: max by (object) (archivestream_object_trouble{kind="SyncPolicy",type="PeersFailing",reason="Stale"}) > 0
+        for: 15m
+        labels: { severity: warning, namespace: '{{ reReplaceAll "/.*" "" $labels.object }}' }
+        annotations:
+          summary: SyncPolicy {{ $labels.object }} has missed two runs at some peer
+          description: >-
+            New files of that peer are not copied. The condition PeersFailing names the peer, its last success and the cause.
+          runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivesyncpolicystale
       - alert: ArchiveCollectionNotReady
         expr: max by (object) (archivestream_object_trouble{kind="ArchiveCollection"}) > 0
         for: 15m

@@ -2,7 +2,16 @@
  * Status of a SyncPolicy: what it matches, which nodes have taken it, how its runs end, and the state of a mirror.
  */
 import { SYNC_POLICY_CONDITIONS, type SyncPolicyConditionType } from "../conditions.ts";
-import { byteCount, conditions, count, objectName, observedGeneration, sequence, time } from "../schema/formats.ts";
+import {
+  byteCount,
+  conditions,
+  count,
+  nodeID,
+  objectName,
+  observedGeneration,
+  sequence,
+  time,
+} from "../schema/formats.ts";
 import { boolean, enumOf, mapList, object, string } from "../schema/structure.ts";
 import { transferProgress } from "../schema/transfer-progress.ts";
 import { mirrorAtNode, mirrorStatus } from "./mirror.ts";
@@ -60,6 +69,27 @@ export const SyncPolicyStatusSchema = object(
         { maxItems: 32 },
       ),
       targetsOmitted: count({ description: "Matched nodes that are not in `targets`." }),
+      peers: mapList(
+        { description: "Peers from which files are copied, those with a problem first; at most 32." },
+        "nodeID",
+        object(
+          { description: "One peer, at the matched node where it fares worst." },
+          {
+            required: { nodeID: nodeID({ description: "Its node id." }) },
+            optional: {
+              name: objectName({ description: "Its FederationPeer." }),
+              lastSuccessTime: time({
+                description:
+                  "When a run last left no file to copy. While runs succeed, it is written about once an hour.",
+              }),
+              problem: enumOf({ description: "As the reasons of the PeersFailing condition." }, ["Failing", "Stale"]),
+              reason: string({ description: "Why runs fail, as one word." }, { maxLength: 64 }),
+            },
+          },
+        ),
+        { maxItems: 32 },
+      ),
+      peersOmitted: count({ description: "At least so many peers are not in `peers`." }),
       lastRun: object(
         { description: "Written when the result changes." },
         {

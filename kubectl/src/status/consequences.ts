@@ -23,6 +23,7 @@ const CHAINS: readonly (readonly string[])[] = [
       ReplicasSynced/PrimaryUnavailable ReplicasSynced/ReplicaUnreachable replica-not-following replica-stale`,
   ],
   ["Available/PodsDegraded", "storage-unwritable", "StorageReady/LimitReached", "volume-low"],
+  ["CopyingStopped Ready/OwnerUnreachable Ready/Refused Ready/RunsFail", "PeersFailing"],
 ];
 
 /** Whether withdrawn pages may be served, whether readers are refused, and when uploads resume. As consequences, they only lose their step. */

@@ -89,7 +89,10 @@ function ofPeer(object: FederationPeer, archives: ReadonlyMap<string, ArchiveNod
 
 function ofPolicy(object: SyncPolicy): Unhealthy {
   const { suspend, mode, nodeName, nodeSelector } = object.spec;
-  const conditions = suspend === true || mode === "DryRun" ? [] : conditionsOf(object).filter(isUnready);
+  const conditions =
+    suspend === true || mode === "DryRun"
+      ? []
+      : conditionsOf(object).filter((one) => isUnready(one) || holds(one, "PeersFailing"));
   return { object, conditions, at: nodeName === undefined ? (nodeSelector ?? []) : [nodeName] };
 }
 

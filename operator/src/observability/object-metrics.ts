@@ -47,6 +47,7 @@ export function createObjectMetrics(registry: Registry, objects: CountedObjects)
   listUnhealthyNodes(registry, objects);
   listUnhealthyObjects(registry, objects);
   describeGroups(registry, objects);
+  listLastSuccesses(registry, objects);
   listMissingKinds(registry, objects);
   countRolloutStates(registry, objects);
 }
@@ -198,6 +199,23 @@ function describeGroups(registry: Registry, { federationGroups }: CountedObjects
     total: status?.collections?.total,
     at_risk: status?.collections?.atRisk,
   }));
+}
+
+function listLastSuccesses(registry: Registry, { syncPolicies }: CountedObjects): void {
+  const described = {
+    name: "archivestream_syncpolicy_last_success_timestamp_seconds",
+    help: "status.peers[].lastSuccessTime of each SyncPolicy that is not suspended, by node id; while runs succeed, it lags by about an hour",
+    labelNames: ["object", "peer"],
+  };
+  unstoredGauge(registry, described, () =>
+    syncPolicies()
+      .filter(({ spec }) => spec.suspend !== true)
+      .flatMap((policy) =>
+        (policy.status?.peers ?? []).flatMap(({ nodeID: peer, lastSuccessTime: time }) =>
+          time === undefined ? [] : { value: Date.parse(time) / 1_000, labels: { object: keyOf(policy), peer } },
+        ),
+      ),
+  );
 }
 
 /** Reasons for waiting that do not pass by themselves. */

@@ -1,6 +1,6 @@
 /** Faults between archives: trust, identities and copies. */
 import { randomBytes } from "node:crypto";
-import type { FederationPeer } from "@archivestream/crds";
+import type { FederationPeer, SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { PORTS } from "@archivestream/node/contract";
 import { LATE_MS } from "../../../node/src/federation/sync/replication/placement.ts";
@@ -58,6 +58,26 @@ export const FEDERATION_FAULTS: Scenarios = {
     await place.objects.policy("copies", { ...policy, peerSelector: named("misspelt") });
     await alert.fires({ namespace: place.namespace, object: `${place.namespace}/copies` });
     await place.objects.policy("copies", { ...policy, peerSelector: named("alpha") });
+    await alert.resolves();
+  },
+
+  ArchiveSyncPolicyStale: async ({ alert, place }) => {
+    await federation(place, "alpha", "beta");
+    const status = async () => (await place.get<SyncPolicy & KubeObject>("SyncPolicy", "copies"))?.status;
+    await place.objects.policy("copies", {
+      nodeSelector: named("beta"),
+      peerSelector: named("alpha"),
+      interval: "10s",
+    });
+    await place.eventually("a success", async () => (await status())?.peers?.[0]?.lastSuccessTime);
+    await alert.isSilent();
+    place.pod("alpha-0").isDown = true;
+    await place.pod("alpha-0").stop();
+    await place.eventually("a failure", async () => (await status())?.lastRun?.result === "Failed");
+    await place.pod("beta-0").skip(6 * MINUTE_MS);
+    await alert.fires({ namespace: place.namespace, object: `${place.namespace}/copies` });
+    place.pod("alpha-0").isDown = false;
+    await place.eventually("a new success", async () => (await status())?.lastRun?.result === "Succeeded");
     await alert.resolves();
   },
 

@@ -852,6 +852,54 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                   description: Matched nodes that are not in `targets`.
+                peers:
+                  type: array
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - nodeID
+                  description: Peers from which files are copied, those with a problem first; at most 32.
+                  items:
+                    type: object
+                    required:
+                      - nodeID
+                    description: One peer, at the matched node where it fares worst.
+                    properties:
+                      nodeID:
+                        type: string
+                        minLength: 64
+                        maxLength: 128
+                        pattern: ^[0-9a-fA-F]{64}$
+                        description: Its node id.
+                      name:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        description: Its FederationPeer.
+                      lastSuccessTime:
+                        type: string
+                        maxLength: 20
+                        pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                        format: date-time
+                        description: When a run last left no file to copy. While runs succeed, it is written about once an hour.
+                      problem:
+                        type: string
+                        enum:
+                          - Failing
+                          - Stale
+                        maxLength: 7
+                        description: As the reasons of the PeersFailing condition.
+                      reason:
+                        type: string
+                        maxLength: 64
+                        description: Why runs fail, as one word.
+                peersOmitted:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 2147483647
+                  description: At least so many peers are not in `peers`.
                 lastRun:
                   type: object
                   description: Written when the result changes.
@@ -998,7 +1046,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 316
-                        description: One of Accepted, ResolvedRefs, Programmed, Conflicted, Ready, CopiesSufficient, CopyingStopped, ConsentPending, Reconciling, Stalled, Suspended.
+                        description: One of Accepted, ResolvedRefs, Programmed, Conflicted, Ready, CopiesSufficient, PeersFailing, CopyingStopped, ConsentPending, Reconciling, Stalled, Suspended.
                       status:
                         type: string
                         enum:

@@ -1,7 +1,8 @@
 /**
  * The reports on peers, policies and discoveries that a node serves on the admin port. Each report is a separate
  * resource with an ETag. None contains a count or time that changes while the node is idle, so an unchanged report gets
- * a 304. Older releases return 404 for these paths.
+ * a 304. The exception is the time of a policy's last success, which advances every ten minutes at most. Older releases
+ * return 404 for these paths.
  */
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../documents/documents.ts";
@@ -206,6 +207,32 @@ export type DryRun = Static<typeof DryRunSchema>;
 const StoppedPeerSchema = Type.Object({ peer: NodeIdSchema, collection: Type.String({ maxLength: 63 }) });
 export type StoppedPeer = Static<typeof StoppedPeerSchema>;
 
+export const RUNS_LIMITS = { policies: 512, peers: 32 } as const;
+
+/** The name under which a node runs the transfers of a mirror. */
+export const mirrorPolicyName = (collection: string): string => `mirror/${collection}`;
+
+const PeerRunsSchema = Type.Object({
+  peer: NodeIdSchema,
+  /** RFC 3339: when the node last had all files that it is to copy from the peer. Absent: never. */
+  lastSuccess: Type.Optional(Type.String({ maxLength: 20 })),
+  /** `Failing`: runs have failed for five minutes. `Stale`: two scheduled runs have passed without a success, too. */
+  problem: Type.Optional(Type.Enum(["Failing", "Stale"])),
+  /** One of `MISSING_REASONS`. Absent if no run has failed. */
+  reason: Type.Optional(Type.String({ maxLength: 64 })),
+});
+export type PeerRuns = Static<typeof PeerRunsSchema>;
+
+/** How the runs of a policy went at each peer, or those of a mirror at its owner. It survives a restart. */
+const PolicyRunsSchema = Type.Object({
+  /** The UID of the SyncPolicy, or else the name of the policy, or `mirrorPolicyName`. */
+  policy: Type.String({ maxLength: 253 }),
+  /** Those with a problem come first. */
+  peers: Type.Array(PeerRunsSchema, { maxItems: RUNS_LIMITS.peers }),
+  peersOmitted: Type.Integer({ minimum: 0 }),
+});
+export type PolicyRuns = Static<typeof PolicyRunsSchema>;
+
 /** GET policies: those of the federation document, in its order. */
 export const AdminPoliciesSchema = Type.Object({
   policies: Type.Array(
@@ -226,6 +253,8 @@ export const AdminPoliciesSchema = Type.Object({
   dryRuns: Type.Optional(Type.Array(DryRunSchema, { maxItems: 256 })),
   /** Policies of peers that the restrictions of this node's collections stop; absent if there are none. */
   stoppedPeers: Type.Optional(Type.Array(StoppedPeerSchema, { maxItems: 256 })),
+  /** Absent in older releases, and on read replicas. */
+  runs: Type.Optional(Type.Array(PolicyRunsSchema, { maxItems: RUNS_LIMITS.policies })),
 });
 export type AdminPolicies = Static<typeof AdminPoliciesSchema>;
 

@@ -3,6 +3,7 @@ import { type Counter, Gauge, type Registry } from "prom-client";
 import { MISSING_REASONS, type MissingReason } from "../../contract/reports/federation-reports.ts";
 import { addCounter } from "../../platform/observability/metric-kinds.ts";
 import { FAULTS, type Fault } from "./pieces/verdict.ts";
+import type { RunHistory } from "./progress/run-history.ts";
 import type { AuditOutcome } from "./replication/audit-peer.ts";
 import type { DiscoveryMethod } from "./target/read-list.ts";
 
@@ -40,6 +41,8 @@ export interface SyncMetrics {
   readonly watchMissing: (count: (reason: MissingReason) => number) => void;
   /** Sets the function that counts files whose replication by other nodes is overdue. It is called at each scrape. */
   readonly watchLate: (count: () => Promise<number>) => void;
+  /** Sets the function that lists the last successes of policies. It is called at each scrape. */
+  readonly watchSuccesses: (list: RunHistory["successes"]) => void;
 }
 
 export function createSyncMetrics(registry: Registry): SyncMetrics {
@@ -89,6 +92,7 @@ export function createSyncMetrics(registry: Registry): SyncMetrics {
     blamed: (fault) => faults.inc({ fault }),
     scrubbed: (outcome) => damaged.inc({ outcome }),
     ...gauges(registry),
+    watchSuccesses: lastSuccesses(registry),
     audited: audits(registry),
   };
 }
@@ -161,5 +165,22 @@ function missingFiles(registry: Registry): SyncMetrics["watchMissing"] {
   });
   return (collect) => {
     count = collect;
+  };
+}
+
+function lastSuccesses(registry: Registry): SyncMetrics["watchSuccesses"] {
+  let list: RunHistory["successes"] = () => [];
+  new Gauge({
+    name: "archivestream_sync_last_success_timestamp_seconds",
+    help: "When a policy last had all files that it is to copy from a peer, by node id; absent before the first success, and for mirrors",
+    labelNames: ["policy", "peer"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      for (const { seconds, ...labels } of list()) this.set(labels, seconds);
+    },
+  });
+  return (collect) => {
+    list = collect;
   };
 }

@@ -35,6 +35,8 @@ export interface ReportedTarget {
   readonly takesNoShare?: boolean;
   /** Whether restrictions of the peer may stop the policy. */
   readonly mayBeRestricted?: boolean;
+  /** When a run last left nothing to copy, epoch milliseconds; `undefined` if none has since the target started. */
+  readonly succeededMs?: number | undefined;
 }
 
 /**

@@ -49,6 +49,7 @@ import { createExposedFiles, type ExposedFiles, type ExposureSources } from "./p
 import { LocalChanges } from "./policies/local-changes.ts";
 import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
 import { Puller } from "./policies/puller.ts";
+import { RunHistory } from "./progress/run-history.ts";
 import { Transfers } from "./progress/transfers.ts";
 import { type FeedPosition, Inventories } from "./reconcile/inventories.ts";
 import { type RepairSources, repairPass } from "./repair/repair-sources.ts";
@@ -103,6 +104,8 @@ export interface SyncParts extends FederationSource {
 export interface Sync extends Component {
   /** The state for the admin port, without counts that change continuously. */
   readonly policies: () => AdminPolicies;
+  /** The last success and lasting failures at each peer, for the admin port. */
+  readonly runs: RunHistory["report"];
   /** The state for the command line, with counts and the hashes of missing files. */
   readonly list: () => Promise<readonly PolicyLine[]>;
   /** The progress of policies and mirrors; empty while nothing is transferred. */
@@ -199,6 +202,7 @@ export function createSync(parts: SyncParts): Sync {
     logger: parts.logger,
   });
   const transfers: Transfers = new Transfers({ ...CLOCKS, store: copies.store, targets: () => puller.targets });
+  const history: RunHistory = createHistory(parts, () => puller);
   const { puller, items } = createPuller({
     ...parts,
     ...copies,
@@ -226,7 +230,7 @@ export function createSync(parts: SyncParts): Sync {
     start: async () => {
       await copies.keeping.journalEarlyFreed();
       if (!config.capabilities.includes("store")) return;
-      await stopped.load();
+      await Promise.all([stopped.load(), history.load()]);
       isStarted = true;
       follower.start();
       const taskParts = {
@@ -245,10 +249,12 @@ export function createSync(parts: SyncParts): Sync {
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
       await Promise.all([follower.stop(), checking, stopped.saved()]);
+      await history.save();
       await copies.store.close();
       await inventories.close();
     },
     policies: () => withStoppedPeers(allPolicies(puller, announcements, dryRuns, access), stopped),
+    runs: () => history.report(),
     transfers: transfers.running,
     mirrors: {
       add: mirrors.add,
@@ -302,6 +308,18 @@ function runBackgroundTasks(
     repairFiles({ ...repairs, beginPass: () => repairPass(sources) }, lifetime),
     keeping.run(auditPace, lifetime),
   ]);
+}
+
+function createHistory({ config, metrics, logger }: SyncParts, puller: () => Puller): RunHistory {
+  const history = new RunHistory({
+    file: dataFiles(config.dataDir).syncRuns,
+    policies: () => puller().policies,
+    targets: () => puller().targets,
+    nowMs: CLOCKS.nowMs,
+    logger,
+  });
+  metrics.watchSuccesses(() => history.successes());
+  return history;
 }
 
 function createOriginals(

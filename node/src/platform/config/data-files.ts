@@ -142,6 +142,11 @@ export const FILE_STATES = {
     keep: "progress",
     contents: "when trusted peers last read the lists of files",
   }),
+  syncRuns: defineState({
+    file: "sync-runs.json",
+    keep: "progress",
+    contents: "when policies and mirrors last succeeded at each peer",
+  }),
   peers: defineState({ file: "peers.json", keep: "progress", contents: "the peers that the node has seen" }),
   faults: defineState({ file: "peer-faults.json", keep: "progress", contents: "wrong files that peers sent lately" }),
   groupStatuses: defineState({

@@ -98,7 +98,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
       reports: {
         peers: () => invitations.addTo(gossip.reports.peers()),
         discoveries: gossip.reports.discoveries,
-        policies: sync.policies,
+        policies: () => ({ ...sync.policies(), runs: [...sync.runs()] }),
       },
     },
     archiveState: () => ({

@@ -2,7 +2,10 @@
 import type { SyncPolicyStatus } from "@archivestream/crds";
 import { hasReason, notesOfReport } from "../../wiring/transitions.ts";
 
-export const policyNotes = notesOfReport(["Conflicted", "CopyingStopped", "ConsentPending"], ["Suspended", "Pending"]);
+export const policyNotes = notesOfReport(
+  ["Conflicted", "PeersFailing", "CopyingStopped", "ConsentPending"],
+  ["Suspended", "Pending"],
+);
 
 /** Whether the policy is not ready for a reason that is normal while its peers are discovered, admitted and connected. */
 export function awaitsPeers(status: SyncPolicyStatus): boolean {

@@ -5,6 +5,7 @@
 import type { SyncPolicy, SyncPolicyStatus } from "@archivestream/crds";
 import type { ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import { DONE, type Reconciler, requeueAfter } from "@archivestream/kube-runtime/runtime/reconciler.ts";
+import { untilRefreshMs } from "./peers.ts";
 import { policyStatus } from "./status.ts";
 import type { PolicyView } from "./view.ts";
 
@@ -26,7 +27,8 @@ export function createSyncPolicyReconciler(deps: SyncPolicyReconcilerDeps): Reco
     const policy = deps.policies.get(key);
     const view = policy === undefined ? undefined : deps.view(policy);
     if (policy === undefined || view === undefined) return DONE;
-    const status = policyStatus({ ...view, now: deps.now() });
-    return requeueAfter(await deps.writeStatus(policy, status, signal));
+    const now = deps.now();
+    const status = policyStatus({ ...view, now });
+    return requeueAfter(await deps.writeStatus(policy, status, signal), untilRefreshMs(status, now));
   };
 }

@@ -16,6 +16,7 @@ import type { Conflicts } from "./conflicts.ts";
 import { copyConditions } from "./copies.ts";
 import { dryRunMessage, dryRunOf } from "./dry-run.ts";
 import { mirrorProblem, mirrorStatus } from "./mirror.ts";
+import { failingVerdict, peersStatus } from "./peers.ts";
 import {
   byProblem,
   incompleteMessage,
@@ -44,7 +45,12 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const targetBefore = storedTargets(stored);
   const active = nodesWithPolicy(input);
   const targets = active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem);
-  const decisions = [...decide(input, targets), ...copyConditions(input, active)];
+  const peers = peersStatus(input, active, input.now);
+  const decisions = [
+    ...decide(input, targets),
+    ...copyConditions(input, active),
+    ...[failingVerdict(peers) ?? []].flat(),
+  ];
   const merged = mergeConditions<SyncPolicyConditionType>(before, decisions, context);
   const running = active.map((at) => (pulls(input.policy) ? withoutAnnouncements(at) : at));
   const result = isProgrammable(input.policy) ? resultOf(running, targets, stored.lastRun?.result) : undefined;
@@ -57,7 +63,14 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
       : []),
     ...(ready.reason === "NotAccepted" ? [verdict("Stalled", "True", "InvalidSpec", ready.message)] : []),
   ];
-  const { lastRun: lastBefore, dryRun: _before, mirror: _mirror, transfer: _transfer, ...rest } = stored;
+  const {
+    lastRun: lastBefore,
+    dryRun: _before,
+    mirror: _mirror,
+    transfer: _transfer,
+    peersOmitted: _omitted,
+    ...rest
+  } = stored;
   const lastRun = lastRunOf(result, lastBefore, input.now);
   return {
     ...rest,
@@ -71,6 +84,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
     conflicts: { pairs: input.conflicts.pairs },
     targets: targets.slice(0, TARGETS_SHOWN),
     targetsOmitted: Math.max(0, targets.length - TARGETS_SHOWN),
+    ...peers,
     ...(lastRun === undefined ? {} : { lastRun }),
     ...dryRunOf(input),
     ...mirrorStatus(input, targets),

@@ -1,7 +1,15 @@
 /** Collects the state of one policy at the nodes of a namespace. Pure. */
 import type { ArchiveNode, SyncPolicy } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
-import type { CopySummary, DryRun, MirrorReport, SyncTarget, TransferProgress } from "@archivestream/node/contract";
+import {
+  type CopySummary,
+  type DryRun,
+  type MirrorReport,
+  mirrorPolicyName,
+  type PolicyRuns,
+  type SyncTarget,
+  type TransferProgress,
+} from "@archivestream/node/contract";
 import type { Documents } from "../../documents/issued-documents.ts";
 import { collectionsOf } from "../../model/collections.ts";
 import type { NodeFacts } from "../../model/facts.ts";
@@ -36,6 +44,10 @@ export interface PolicyAtNode {
   readonly isIssued: boolean;
   /** The policy's runs; undefined until a pod has reported the policy, and empty if it selects no collection. */
   readonly runs: readonly SyncTarget[] | undefined;
+  /** Its primary has delivered the report on policies. */
+  readonly hasReport?: boolean;
+  /** Undefined unless that report has the policy, which those of older releases never do. */
+  readonly history?: PolicyRuns | undefined;
   /** What its pods would copy in a dry run; undefined until one has reported. */
   readonly dryRun: DryRun | undefined;
   /** Of the collections that the policy fills; undefined until a pod has reported. */
@@ -136,8 +148,11 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
   const runs = reported.length === 0 ? undefined : reported.flatMap(({ targets }) => targets);
   const report = reports.find(({ collections }) => collections)?.collections;
   const hasUnreachablePod = [...input.facts(key).pods.values()].some(({ state }) => state === "unreachable");
+  const id = policy.mirror === undefined ? policy.uid : mirrorPolicyName(policy.mirror.entry.name);
   return {
     node: node.metadata.name,
+    hasReport: reports.some(({ policies }) => policies !== undefined),
+    history: reports.flatMap(({ policies }) => policies?.runs ?? []).find((one) => one.policy === id),
     pairs: pairs.length,
     hasSuspendedPeer: pairs.some(({ object }) => object.spec.suspend === true),
     sequence: document?.members.get(policy.uid)?.sequence,

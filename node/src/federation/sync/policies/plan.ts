@@ -2,6 +2,7 @@
 
 import type { CaptureLimits } from "../../../archive/services/file-selection.ts";
 import type { FederationDocument, PolicyEntry } from "../../../contract/documents/documents.ts";
+import { mirrorPolicyName } from "../../../contract/reports/federation-reports.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { limitsOf } from "../mirrors/mirror-limits.ts";
 import type { MirrorPlan } from "../mirrors/mirror-source.ts";
@@ -78,7 +79,7 @@ const PLACED_INTERVAL_SECONDS = 6 * 3_600;
 function mirrorTargets(plan: MirrorPlan): readonly PlannedTarget[] {
   const { collection, owner, copies, maxBytesPerSecond, mayDeleteSurplus = false, placedAt } = plan;
   const policy: PolicyEntry = {
-    name: `mirror/${collection}`,
+    name: mirrorPolicyName(collection),
     ...MIRROR_TIMING,
     ...(placedAt && { intervalSeconds: PLACED_INTERVAL_SECONDS }),
     ...(copies && { replication: copies }),

@@ -89,3 +89,9 @@ export function stateOf(view: TargetView): Pick<SyncTarget, "state" | "reason" |
   if (mostSevere === undefined) return { state: "Synced" };
   return { state: "Incomplete", reason: mostSevere, ...stuck };
 }
+
+/** Whether a run leaves nothing for this node to copy. Files that stand by are assigned to others. */
+export function isComplete(view: TargetView): boolean {
+  const { state, reason } = stateOf(view);
+  return state === "Synced" || (state === "Incomplete" && reason === "standing-by" && !view.counts.has("queued"));
+}

@@ -43,7 +43,14 @@ import { classifyHashes, type DiscoveryMethod, type LocalCollection, readList } 
 import { RunClock } from "./run-clock.ts";
 import { ShortageWait } from "./shortage.ts";
 import { TargetFiles } from "./target-files.ts";
-import { blocksAllFiles, reportedCounts, reportedReason, stateOf, type TargetView } from "./target-state.ts";
+import {
+  blocksAllFiles,
+  isComplete,
+  reportedCounts,
+  reportedReason,
+  stateOf,
+  type TargetView,
+} from "./target-state.ts";
 
 export interface TargetDeps {
   readonly place: PlaceFiles;
@@ -115,6 +122,9 @@ export class Target implements ReportedTarget {
   /** Why the store cannot be written. Nothing is fetched meanwhile. */
   #halted: MissingReason | undefined;
   #hasEnded = false;
+  /** From the start of a run until it has succeeded. */
+  #isRunOpen = false;
+  #succeededMs: number | undefined;
   #listFailed = false;
   /** True if the peer lists the collection or has not been asked yet. */
   #isOffered = true;
@@ -230,8 +240,19 @@ export class Target implements ReportedTarget {
       await this.#countArrivals(signal);
       if (this.#blocked === undefined && !this.#isBanned) await this.#fetchWithin(signal);
       this.#noteShortage();
+      if (!signal.aborted) this.#noteOutcome();
       await this.#sleep(signal);
     }
+  }
+
+  #noteOutcome(): void {
+    if (!this.#isRunOpen || !isComplete(this.#view)) return;
+    this.#isRunOpen = false;
+    this.#succeededMs = this.#deps.nowMs();
+  }
+
+  get succeededMs(): number | undefined {
+    return this.#succeededMs;
   }
 
   /** The lack of room that keeps files of this peer from being copied. */
@@ -486,6 +507,7 @@ export class Target implements ReportedTarget {
   /** Reads the peer's changes. If the peer fails, the run ends and a retry is scheduled. */
   async #checkPeer(signal: AbortSignal): Promise<void> {
     this.#clock.begin();
+    this.#isRunOpen = true;
     await this.#followClock();
     try {
       await this.#checkAccess();

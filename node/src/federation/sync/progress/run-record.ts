@@ -1,0 +1,76 @@
+/** Decides from its targets how a policy stands with one peer. Pure. Times are epoch milliseconds. */
+import Type, { type Static } from "typebox";
+import type { PolicyEntry } from "../../../contract/documents/documents.ts";
+import type { MissingReason, PeerRuns, SyncTarget } from "../../../contract/reports/federation-reports.ts";
+import { wholeSeconds } from "../../../model/whole-seconds.ts";
+import { nextRunMs } from "../../../platform/scheduling/schedule.ts";
+import { bySeverity, type ReportedTarget } from "../report.ts";
+import { scheduleOf } from "../target/run-clock.ts";
+
+export const RunRecordSchema = Type.Object({
+  /** The last success, or when the policy first applied to the peer. */
+  sinceMs: Type.Number(),
+  hasSucceeded: Type.Boolean(),
+  /** Present while runs fail, or are overdue without a reason. */
+  behind: Type.Optional(Type.Object({ sinceMs: Type.Number(), reason: Type.Optional(Type.String()) })),
+});
+export type RunRecord = Static<typeof RunRecordSchema>;
+
+export type RecordedTarget = Pick<ReportedTarget, "report" | "succeededMs">;
+
+/** Shorter failures are ordinary, as when a peer restarts. */
+const FAILING_MS = 5 * 60_000;
+
+/** Files that are missing for these reasons wait as the policy intends, or are on their way. */
+const AS_PLANNED: ReadonlySet<MissingReason> = new Set([
+  "window-closed",
+  "quota",
+  "standing-by",
+  "queued",
+  "transferring",
+  "verifying",
+]);
+
+/** The record with the latest success. A policy has succeeded at a peer when all its collections have. */
+export function withSuccess(record: RunRecord, targets: readonly RecordedTarget[]): RunRecord {
+  const times = targets.filter((target) => target.report() !== undefined).map(({ succeededMs }) => succeededMs);
+  const known = times.filter((atMs) => atMs !== undefined);
+  if (known.length === 0 || known.length < times.length) return record;
+  return { ...record, sinceMs: Math.min(...known), hasSucceeded: true };
+}
+
+/** When the second run after `sinceMs` has begun at the latest. */
+export function staleFromMs(policy: PolicyEntry, sinceMs: number): number {
+  const schedule = scheduleOf(policy);
+  const first = nextRunMs(schedule, sinceMs) ?? sinceMs;
+  return (nextRunMs(schedule, first) ?? first) + (schedule.jitterMs ?? 0);
+}
+
+export function withFailure(
+  { behind, ...record }: RunRecord,
+  reports: readonly SyncTarget[],
+  { nowMs, isOverdue }: { readonly nowMs: number; readonly isOverdue: boolean },
+): RunRecord {
+  const sinceMs = Math.min(behind?.sinceMs ?? nowMs, nowMs);
+  const failed = reports.toSorted(bySeverity).find(isFailure);
+  if (failed !== undefined) return { ...record, behind: { sinceMs, reason: failed.reason ?? "failed" } };
+  // A restart is no recovery.
+  if (behind !== undefined && reports.some(({ state }) => state === "Pending")) return { ...record, behind };
+  const isWaiting = reports.some(({ state }) => state === "Syncing" || state === "Incomplete");
+  return isOverdue && !isWaiting && reports.length > 0 ? { ...record, behind: { sinceMs } } : record;
+}
+
+function isFailure({ state, reason }: SyncTarget): boolean {
+  return state === "Failed" || (reason !== undefined && !AS_PLANNED.has(reason));
+}
+
+export function peerRunsOf(
+  peer: string,
+  { sinceMs, hasSucceeded, behind }: RunRecord,
+  { nowMs, isOverdue }: { readonly nowMs: number; readonly isOverdue: boolean },
+): PeerRuns {
+  const runs = { peer, ...(hasSucceeded && { lastSuccess: wholeSeconds(new Date(sinceMs)) }) };
+  if (behind === undefined || nowMs - behind.sinceMs < FAILING_MS) return runs;
+  const { reason } = behind;
+  return { ...runs, problem: isOverdue ? "Stale" : "Failing", ...(reason !== undefined && { reason }) };
+}
