@@ -73,6 +73,8 @@ export const ANNOTATIONS = {
   primary: `${GROUP}/primary`,
   /** On an ArchiveNode, by users: `POD@TERM` makes this pod the primary if `status.primary.term` is still TERM. */
   promote: `${GROUP}/promote`,
+  /** On a SyncPolicy, by users: each new value starts a run at once. `status.requestedRun` has the result. */
+  syncRequest: `${GROUP}/sync-request`,
   /** On an ArchiveNode, by the plugin: when it set `spec.suspend` for a rebuild of the indexes. */
   rebuild: `${GROUP}/rebuild`,
   /** On an ArchiveNode, by the operator: ids of the accepted invitations and lost peers that it has dealt with. */

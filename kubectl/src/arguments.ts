@@ -24,6 +24,7 @@ export const OPTIONS = {
   adopt: TEXT,
   accept: TEXT,
   cancel: FLAG,
+  timeout: TEXT,
   "all-namespaces": { ...FLAG, short: "A" },
   follow: { ...FLAG, short: "f" },
   help: { ...FLAG, short: "h" },

@@ -17,6 +17,7 @@ in the cluster:
                                      as for archive-node crawl: --title, --exclude, --ignore-robots, --step,
                                      --skip-controls, --read-only-post, --max-size, --max-time,
                                      --max-host-pages, --max-host-size, --delay, --per-host
+  sync POLICY [--timeout DURATION]   runs a SyncPolicy now, and waits for the result; default: 5m
   import ARCHIVE pywb CLAIM[/DIR]    prints the ArchiveNode with the collections of a pywb installation
                                      from a claim of spec.allowInBrowser; options as for archive-node
   export ARCHIVE [--patch]           prints what was set in the browser or by invitation as manifests, without

@@ -17,12 +17,14 @@ import { promote } from "./promote.ts";
 import { rebuild } from "./rebuild/command.ts";
 import { report } from "./report/command.ts";
 import { status } from "./status/command.ts";
+import { sync } from "./sync.ts";
 import { jsonText, print } from "./terminal.ts";
 import { upload } from "./upload.ts";
 import { type Finding, linesOf, why } from "./why.ts";
 
 const USAGE = 2;
 const REPORT_OPTIONS = ["namespace", "context", "kubeconfig", "token-file", "all-namespaces", "output"];
+const SYNC_OPTIONS = ["namespace", "context", "kubeconfig", "timeout", "json", "output"];
 const REBUILD_OPTIONS = ["namespace", "context", "kubeconfig", "yes", "adopt", "accept", "cancel"];
 
 function printed(text: string, exitCode = 0): number {
@@ -82,6 +84,11 @@ const CLUSTER_COMMANDS: Readonly<Record<string, (invocation: Invocation) => Prom
       throw new UserError(usage, { code: "BAD_USAGE" });
     }
     return rebuild(cluster, name, options);
+  },
+  sync: async ({ cluster, name, files, options }) => {
+    if (files.length > 0 || Object.keys(options).some((option) => !SYNC_OPTIONS.includes(option)))
+      throw new UserError("expected: sync POLICY [--timeout DURATION]", { code: "BAD_USAGE", exitCode: USAGE });
+    return sync(cluster, name, { timeout: options.timeout, isJson: isJson(options) });
   },
   logs: async ({ cluster, name, options }) => {
     const flags = ["--prefix", "--all-containers", "--max-log-requests=64", "--tail=200"];

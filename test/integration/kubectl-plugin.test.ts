@@ -10,13 +10,20 @@ import { readFile, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { KEY_FILES, parseSealingKeys } from "@archivestream/node/contract";
+import {
+  ADMIN_PATHS,
+  type AdminPolicies,
+  type FederationDocument,
+  KEY_FILES,
+  parseSealingKeys,
+} from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { parse } from "yaml";
 import { importIdentity } from "../../node/src/federation/identity/identity-exports.ts";
 import { localNodeId } from "../../node/src/federation/identity/local-identity.ts";
 import { BIN } from "../../tools/cluster/cache-folder.mjs";
 import { output } from "../../tools/scripts/command.mjs";
+import { federationObjects } from "../testkit/operator/federation-objects.ts";
 import { freshName, type OperatorEnv, operatorEnv } from "../testkit/operator/operator-env.ts";
 import type { PodSimulator } from "../testkit/operator/pod-simulator.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
@@ -297,4 +304,43 @@ test("the results of spec.crawl are in the status of the archive, and in its Eve
   const isAnnounced = async () => (await output(join(BIN, "kubectl"), events)).includes("CrawlCompleted");
   await waitUntil("the Event", isAnnounced, WAIT);
   expect(await archive("status")).toContain("crawl news: Complete: 2 pages, 30 B, 1 failure");
+});
+
+test("sync waits for the run that it has requested, and says why there is none", async () => {
+  const objects = federationObjects(world);
+  const peer = "cd".repeat(32);
+  await objects.peer("source", { nodeID: peer, endpoints: [{ name: "main", url: "https://source.example" }] });
+  await objects.policy("nightly", { nodeName: "library", peerSelector: {}, schedule: "@daily" });
+  const report = (runsOf: (uid: string, request: string) => Pick<AdminPolicies, "runs">) =>
+    standIn.reports.set(ADMIN_PATHS.policies, ({ policies }: FederationDocument) => {
+      const { uid = "", request = "" } = policies.find(({ name }) => name === "nightly") ?? {};
+      return { policies: [], ...runsOf(uid, request) };
+    });
+  const answer = (policy: string, request: string, ...reasons: readonly string[]) => {
+    const failures = reasons.map((reason) => ({ peer, collection: "default", reason }));
+    return { runs: [{ policy, peers: [{ peer }], peersOmitted: 0, requested: { request, failures } }] };
+  };
+  const fails = (text: string, ...args: readonly string[]) =>
+    expect(archive("sync", "nightly", ...args)).rejects.toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(text) as unknown,
+    });
+  report(() => ({}));
+  await fails("runs an earlier release");
+  report((uid, request) => answer(uid, request, "window-closed"));
+  await waitUntil(
+    "the new release",
+    async () => {
+      const policy = await world.get<KubeObject & { status?: { peers?: object } }>("SyncPolicy", "nightly");
+      return policy?.status?.peers;
+    },
+    WAIT,
+  );
+  await fails("no transfer window");
+  report(answer);
+  expect(await archive("sync", "nightly")).toContain("syncpolicy/nightly has succeeded");
+  report((uid) => answer(uid, "an earlier request"));
+  await fails("SYNC_TIMEOUT", "--timeout=2s", "--json");
+  await world.edit("SyncPolicy", "nightly", { spec: { suspend: true } });
+  await fails("it is suspended");
 });

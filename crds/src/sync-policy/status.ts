@@ -99,6 +99,22 @@ export const SyncPolicyStatusSchema = object(
           },
         },
       ),
+      requestedRun: object(
+        { description: "The run that the annotation `archivestream.io/sync-request` has started." },
+        {
+          required: {
+            request: string({ description: "The value of the annotation, up to 128 characters." }, { maxLength: 128 }),
+            result: enumOf(
+              {
+                description:
+                  "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or some node, cannot make such a run.",
+              },
+              ["Running", "Succeeded", "Deferred", "Failed", "Refused"],
+            ),
+            message: string({ description: "What the run waits for, or how it ended." }, { maxLength: 1024 }),
+          },
+        },
+      ),
       dryRun: object(
         { description: "What would be copied if `spec.mode` were `Enforce`; counted again every hour." },
         {

@@ -40,6 +40,7 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
   const {
     name,
     uid: _uid,
+    request: _request,
     createdMs: _created,
     peers,
     include,

@@ -1,9 +1,14 @@
 /** Keeps the resolved peers, policies and nodes of each namespace, and updates them incrementally. */
-import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, type FederationPeer, type SyncPolicy } from "@archivestream/crds";
 import type { LabelSelector } from "@archivestream/kube-runtime/client/label-selector.ts";
 import type { KubeObject, ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
-import { anyOf, labelsChanged, specChanged } from "@archivestream/kube-runtime/runtime/predicates.ts";
+import {
+  annotationsChanged,
+  anyOf,
+  labelsChanged,
+  specChanged,
+} from "@archivestream/kube-runtime/runtime/predicates.ts";
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { isAdmittedByRule, proposes } from "./admission-rule.ts";
@@ -51,6 +56,7 @@ type NodeKey = Pick<ArchiveNode["metadata"], "namespace" | "name" | "labels">;
 const affectsOthers = anyOf<KubeObject>(
   specChanged,
   labelsChanged,
+  annotationsChanged(ANNOTATIONS.syncRequest),
   (change) => change.type === "updated" && change.object.metadata.uid !== change.previous.metadata.uid,
 );
 const storedOwner = (policy: KubeObject) => JSON.stringify((policy as Partial<SyncPolicy>).status?.mirror?.owner);

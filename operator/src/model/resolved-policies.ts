@@ -3,8 +3,9 @@
  *
  * The API stores no defaults, so this file is the only place that knows those of a SyncPolicy.
  */
-import type { ArchiveNode, SyncPolicy } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, type SyncPolicy } from "@archivestream/crds";
 import { matchesLabels } from "@archivestream/kube-runtime/client/label-selector.ts";
+import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { MirrorSetting, PolicyEntry } from "@archivestream/node/contract";
 import { isTimeZone } from "@archivestream/node/contract";
 import { NEVER_BEGINS, neverBegins } from "../cluster/schedule.ts";
@@ -14,6 +15,7 @@ import { limitsOf } from "./policy-limits.ts";
 import { type PolicyTiming, timingOf } from "./policy-timing.ts";
 import { isApproved, peersWith, type ResolvedPeer, uniqueByNodeID } from "./resolved-peers.ts";
 import { indexBySelector } from "./selector-index.ts";
+import { given } from "./speed-limits.ts";
 
 export interface ResolvedPolicy {
   readonly object: SyncPolicy;
@@ -130,6 +132,14 @@ export function isDryRun({ object }: ResolvedPolicy): boolean {
   return object.spec.mode === "DryRun";
 }
 
+/** Limit of the federation document. */
+const REQUEST_CHARS = 128;
+
+/** Identifies the run that a user has requested last. */
+export function requestOf({ metadata }: Pick<KubeObject, "metadata">): string | undefined {
+  return metadata.annotations?.[ANNOTATIONS.syncRequest]?.slice(0, REQUEST_CHARS).toWellFormed() || undefined;
+}
+
 function isActive({ refused, object }: ResolvedPolicy): boolean {
   return refused === undefined && object.spec.suspend !== true;
 }
@@ -147,6 +157,7 @@ export function policyEntry(
   return {
     name: policy.name,
     uid: policy.uid,
+    ...given("request", isDryRun(policy) ? undefined : requestOf(policy.object)),
     peers: from.toSorted(),
     ...(include !== undefined && { include: include.toSorted() }),
     ...(exclude.length > 0 && { exclude: exclude.toSorted() }),

@@ -3,7 +3,7 @@
  * ArchiveNode.
  */
 
-import { type ArchiveNode, GROUP, LABELS } from "@archivestream/crds";
+import { ANNOTATIONS, type ArchiveNode, GROUP, LABELS } from "@archivestream/crds";
 import { type KubeObject, keyOf, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { Change } from "@archivestream/kube-runtime/runtime/cache.ts";
 import {
@@ -52,15 +52,15 @@ export function ownSources(caches: Caches, kind: KnownKind, resyncMs: number): r
 }
 
 /**
- * Fires when the spec or labels change on one of our objects that affects others in its namespace. The first list is
- * ignored, because each controller queues all its objects at the start anyway.
+ * Fires when the spec, labels or requested run change on one of our objects that affects others in its namespace. The
+ * first list is ignored, because each controller queues all its objects at the start anyway.
  */
 export function relatedSources(
   caches: Caches,
   kind: KnownKind,
   affected: (object: KubeObject) => readonly ObjectKey[],
 ): readonly BoundSource[] {
-  const predicate = afterFirstList(anyOf(specChanged, labelsChanged));
+  const predicate = afterFirstList(anyOf(specChanged, labelsChanged, annotationsChanged(ANNOTATIONS.syncRequest)));
   return caches.reflectorsOf(kind).map((reflector) => source({ reflector, keysOf: affected, predicate }));
 }
 

@@ -918,6 +918,32 @@ spec:
                       pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                       format: date-time
                       description: Since when runs have had this result.
+                requestedRun:
+                  type: object
+                  required:
+                    - request
+                    - result
+                    - message
+                  description: The run that the annotation `archivestream.io/sync-request` has started.
+                  properties:
+                    request:
+                      type: string
+                      maxLength: 128
+                      description: The value of the annotation, up to 128 characters.
+                    result:
+                      type: string
+                      enum:
+                        - Running
+                        - Succeeded
+                        - Deferred
+                        - Failed
+                        - Refused
+                      maxLength: 9
+                      description: "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or some node, cannot make such a run."
+                    message:
+                      type: string
+                      maxLength: 1024
+                      description: What the run waits for, or how it ended.
                 dryRun:
                   type: object
                   required:

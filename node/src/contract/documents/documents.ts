@@ -163,6 +163,9 @@ export const PolicyEntrySchema = Type.Object({
   uid: Type.Optional(
     Type.String({ maxLength: 64, ...described("Set by the operator: UID of the SyncPolicy.", "none") }),
   ),
+  request: Type.Optional(
+    Type.String({ maxLength: 128, ...described("Set by the operator: each new value starts a run at once.", "none") }),
+  ),
   peers: Type.Optional(
     Type.Array(NodeIdSchema, {
       maxItems: 4000,

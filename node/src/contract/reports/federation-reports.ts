@@ -162,6 +162,8 @@ export type MissingReason = keyof typeof MISSING_REASONS;
 export const SHORTAGES = ["collection-quota", "disk-reserve"] as const;
 export type Shortage = (typeof SHORTAGES)[number];
 export const shortageIn = (reason: unknown): Shortage | undefined => SHORTAGES.find((one) => one === reason);
+/** Whether the policy itself puts off the transfer. */
+export const isDeferral = (reason: string): boolean => reason === "window-closed" || reason === "quota";
 export const MissingReasonSchema = Type.Unsafe<MissingReason>({
   type: "string",
   enum: Object.keys(MISSING_REASONS),
@@ -207,7 +209,7 @@ export type DryRun = Static<typeof DryRunSchema>;
 const StoppedPeerSchema = Type.Object({ peer: NodeIdSchema, collection: Type.String({ maxLength: 63 }) });
 export type StoppedPeer = Static<typeof StoppedPeerSchema>;
 
-export const RUNS_LIMITS = { policies: 512, peers: 32 } as const;
+export const RUNS_LIMITS = { policies: 512, peers: 32, failures: 8 } as const;
 
 /** The name under which a node runs the transfers of a mirror. */
 export const mirrorPolicyName = (collection: string): string => `mirror/${collection}`;
@@ -230,6 +232,21 @@ const PolicyRunsSchema = Type.Object({
   /** Those with a problem come first. */
   peers: Type.Array(PeerRunsSchema, { maxItems: RUNS_LIMITS.peers }),
   peersOmitted: Type.Integer({ minimum: 0 }),
+  /** The run for the `request` of the policy, once it has ended at every peer. */
+  requested: Type.Optional(
+    Type.Object({
+      request: Type.String({ maxLength: 128 }),
+      /** The peers at which it left files to copy, each with its most severe reason. Deferred ones come last. */
+      failures: Type.Array(
+        Type.Object({
+          peer: NodeIdSchema,
+          collection: Type.String({ maxLength: 63 }),
+          reason: Type.String({ maxLength: 64 }),
+        }),
+        { maxItems: RUNS_LIMITS.failures },
+      ),
+    }),
+  ),
 });
 export type PolicyRuns = Static<typeof PolicyRunsSchema>;
 

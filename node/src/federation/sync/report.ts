@@ -37,6 +37,8 @@ export interface ReportedTarget {
   readonly mayBeRestricted?: boolean;
   /** When a run last left nothing to copy, epoch milliseconds; `undefined` if none has since the target started. */
   readonly succeededMs?: number | undefined;
+  /** How the first run of the target ended; `undefined` until then. */
+  readonly firstOutcome?: "complete" | MissingReason | undefined;
 }
 
 /**

@@ -215,6 +215,7 @@ export function createSync(parts: SyncParts): Sync {
     mirrors,
     access,
     transfers,
+    history,
   });
   const originals: RevisitOriginals = createOriginals({ ...parts, mirrors, puller, peerLists }, copies);
   const planned = { ...parts, collections, nodeId: () => signer().nodeId, mirrors: mirrors.plans };
@@ -433,6 +434,7 @@ interface PullerParts
   readonly mirrors: MirrorSources;
   readonly access: AccessPolicy;
   readonly transfers: Transfers;
+  readonly history: RunHistory;
 }
 
 function createPuller(parts: PullerParts): { readonly puller: Puller; readonly items: ItemFetch } {
@@ -483,6 +485,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     inventories,
     logger,
     maxBytes: config.limits.uploadBytes,
+    isRequested: (planned) => parts.history.isRequested(planned),
     ran: metrics.ran,
     discovered: metrics.discovered,
     monotonicMs,

@@ -12,8 +12,11 @@ type Peer = NonNullable<Peers["peers"]>[number];
 /** Times alone are written once in this period, so that the number of writes does not depend on the intervals. */
 const REFRESH_MS = 3_600_000;
 
-/** @param nodes - those that have the policy */
-export function peersStatus(view: PolicyView, nodes: readonly PolicyAtNode[], now: Date): Peers {
+/**
+ * @param nodes - those that have the policy
+ * @param isAwaited - a user waits for the times, so they are not held back
+ */
+export function peersStatus(view: PolicyView, nodes: readonly PolicyAtNode[], now: Date, isAwaited: boolean): Peers {
   const { status = {}, spec } = view.policy.object;
   const stored = { ...given("peers", status.peers), ...given("peersOmitted", status.peersOmitted) };
   const histories = nodes.flatMap(({ history }) => history ?? []);
@@ -32,7 +35,8 @@ export function peersStatus(view: PolicyView, nodes: readonly PolicyAtNode[], no
   const peers = all.slice(0, RUNS_LIMITS.peers);
   const total = Math.max(all.length, ...histories.map((one) => one.peers.length + one.peersOmitted));
   const current = { peers, ...(total > peers.length && { peersOmitted: total - peers.length }) };
-  return untilRefreshMs(stored, now) !== undefined && outlineOf(current) === outlineOf(stored) ? stored : current;
+  const isHeldBack = !isAwaited && untilRefreshMs(stored, now) !== undefined;
+  return isHeldBack && outlineOf(current) === outlineOf(stored) ? stored : current;
 }
 
 /** How long newer times are still held back; undefined if they are written at once. */

@@ -17,6 +17,7 @@ import { copyConditions } from "./copies.ts";
 import { dryRunMessage, dryRunOf } from "./dry-run.ts";
 import { mirrorProblem, mirrorStatus } from "./mirror.ts";
 import { failingVerdict, peersStatus } from "./peers.ts";
+import { requestedRunOf } from "./requested-run.ts";
 import {
   byProblem,
   incompleteMessage,
@@ -45,7 +46,13 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
   const targetBefore = storedTargets(stored);
   const active = nodesWithPolicy(input);
   const targets = active.map((at) => targetOf(at, targetBefore(at.node))).sort(byProblem);
-  const peers = peersStatus(input, active, input.now);
+  const requestedRun = requestedRunOf(input, active);
+  const peers = peersStatus(
+    input,
+    active,
+    input.now,
+    requestedRun !== stored.requestedRun && requestedRun?.result !== "Running",
+  );
   const decisions = [
     ...decide(input, targets),
     ...copyConditions(input, active),
@@ -69,6 +76,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
     mirror: _mirror,
     transfer: _transfer,
     peersOmitted: _omitted,
+    requestedRun: _requested,
     ...rest
   } = stored;
   const lastRun = lastRunOf(result, lastBefore, input.now);
@@ -86,6 +94,7 @@ export function policyStatus(input: PolicyStatusInput): SyncPolicyStatus {
     targetsOmitted: Math.max(0, targets.length - TARGETS_SHOWN),
     ...peers,
     ...(lastRun === undefined ? {} : { lastRun }),
+    ...(requestedRun && { requestedRun }),
     ...dryRunOf(input),
     ...mirrorStatus(input, targets),
     ...transferStatus(active.flatMap(({ transfers = [] }) => transfers)),

@@ -48,6 +48,8 @@ export interface PolicyAtNode {
   readonly hasReport?: boolean;
   /** Undefined unless that report has the policy, which those of older releases never do. */
   readonly history?: PolicyRuns | undefined;
+  /** Why it will not report a requested run, with the remedy. */
+  readonly obstacle?: string | undefined;
   /** What its pods would copy in a dry run; undefined until one has reported. */
   readonly dryRun: DryRun | undefined;
   /** Of the collections that the policy fills; undefined until a pod has reported. */
@@ -153,6 +155,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     node: node.metadata.name,
     hasReport: reports.some(({ policies }) => policies !== undefined),
     history: reports.flatMap(({ policies }) => policies?.runs ?? []).find((one) => one.policy === id),
+    obstacle: obstacleAt(node, reports),
     pairs: pairs.length,
     hasSuspendedPeer: pairs.some(({ object }) => object.spec.suspend === true),
     sequence: document?.members.get(policy.uid)?.sequence,
@@ -166,6 +169,14 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
       ? asPolicy(policy, runs, report)
       : asMirror(policy, node, input.neighbourhood, report)),
   };
+}
+
+function obstacleAt({ spec }: ArchiveNode, reports: readonly FederationReports[]): string | undefined {
+  if (spec.replicas === 0) return "is hibernated; raise its spec.replicas";
+  if (spec.suspend === true) return "is suspended; set its spec.suspend to false";
+  const pages = reports.flatMap(({ policies }) => policies ?? []);
+  const isOlder = pages.length > 0 && pages.every(({ runs }) => runs === undefined);
+  return isOlder ? "runs an earlier release, which reports no requested runs; upgrade it" : undefined;
 }
 
 type Reported = Pick<PolicyAtNode, "runs" | "copies" | "transfers" | "hasMirror" | "mirror">;

@@ -35,7 +35,7 @@ const add = operation({
   summary: "Create a policy",
   description: "Fails if a different policy has the name.",
   input: PolicySettingSchema,
-  localOnly: ["uid"],
+  localOnly: ["uid", "request"],
   run: async ({ federation }, policy, { author }) => {
     await federation.policies.add(policy, author);
     return viewOf(federation, policy.name);
@@ -52,7 +52,7 @@ export const POLICY_OPERATIONS = {
     summary: "Create or replace a policy",
     description: "`createdMs` is ignored.",
     input: PolicySettingSchema,
-    localOnly: ["uid"],
+    localOnly: ["uid", "request"],
     run: async ({ federation }, policy, { author }) => {
       await federation.policies.replace(policy, author);
       return viewOf(federation, policy.name);

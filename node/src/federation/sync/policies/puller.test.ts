@@ -39,6 +39,7 @@ test("a partial file of a suspended peer is kept and reported until the peer is 
     folder,
     items: { claim: () => new DisposableStack() },
     isBanned: () => false,
+    isRequested: () => false,
     meterOf: () => ({}),
   } as unknown as PullerDeps);
   let peers = [{ nodeID: PEER, endpoints: [], suspend: true }];

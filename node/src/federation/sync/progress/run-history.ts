@@ -9,13 +9,23 @@ import { type PeerRuns, type PolicyRuns, RUNS_LIMITS } from "../../../contract/r
 import { DAY_MS } from "../../../contract/time-units.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
-import type { ReportedTarget } from "../report.ts";
-import { peerRunsOf, type RunRecord, RunRecordSchema, staleFromMs, withFailure, withSuccess } from "./run-record.ts";
+import type { PlannedTarget } from "../policies/plan.ts";
+import {
+  deferralsLast,
+  peerRunsOf,
+  type RecordedTarget,
+  type RunRecord,
+  RunRecordSchema,
+  staleFromMs,
+  withAnswer,
+  withFailure,
+  withSuccess,
+} from "./run-record.ts";
 
 export interface RunHistoryParts {
   readonly file: string;
   readonly policies: () => readonly PolicyEntry[];
-  readonly targets: () => readonly Pick<ReportedTarget, "planned" | "report" | "succeededMs">[];
+  readonly targets: () => readonly (RecordedTarget & { readonly planned: PlannedTarget })[];
   /** Epoch milliseconds. */
   readonly nowMs: () => number;
   readonly logger: Pick<Logger, "warn">;
@@ -26,6 +36,7 @@ interface Pair {
   readonly policy: PolicyEntry;
   readonly isMirror: boolean;
   readonly runs: PeerRuns;
+  readonly answer: RunRecord["answer"];
   /** False if the peer offers none of the collections, and the policy names none. */
   readonly isShown: boolean;
 }
@@ -69,6 +80,12 @@ export class RunHistory {
     return this.#write();
   }
 
+  /** Whether the policy has a request whose run has not ended at this peer. */
+  isRequested(planned: PlannedTarget): boolean {
+    const { request } = planned.policy;
+    return request !== undefined && request !== this.#records.get(keyOf(planned))?.answer?.request;
+  }
+
   report(): readonly PolicyRuns[] {
     return this.#publish(this.#update());
   }
@@ -97,14 +114,20 @@ export class RunHistory {
       const reports = group.flatMap((target) => target.report() ?? []);
       const latest = withSuccess(this.#records.get(key) ?? { sinceMs: nowMs, hasSucceeded: false }, group);
       const time = { nowMs, isOverdue: nowMs > this.#staleFromMs(planned, latest.sinceMs) };
-      const record = withFailure(latest, reports, time);
+      const record = withAnswer(withFailure(latest, reports, time), group, planned.policy.request);
       this.#records.set(key, record);
       const runs = peerRunsOf(planned.peer, record, time);
-      return { policy: planned.policy, isMirror: planned.mirror !== undefined, runs, isShown: reports.length > 0 };
+      return {
+        policy: planned.policy,
+        isMirror: planned.mirror !== undefined,
+        runs,
+        answer: record.answer,
+        isShown: reports.length > 0,
+      };
     });
   }
 
-  #staleFromMs(planned: ReportedTarget["planned"], sinceMs: number): number {
+  #staleFromMs(planned: PlannedTarget, sinceMs: number): number {
     const known = this.#staleFrom.get(planned);
     const atMs = known?.sinceMs === sinceMs ? known.atMs : staleFromMs(planned.policy, sinceMs);
     this.#staleFrom.set(planned, { sinceMs, atMs });
@@ -148,5 +171,11 @@ function policyRunsOf(policy: PolicyEntry, pairs: readonly Pair[]): PolicyRuns {
     .map(({ runs }) => runs)
     .sort((a, b) => rank(a) - rank(b) || (a.peer < b.peer ? -1 : 1));
   const peers = all.slice(0, RUNS_LIMITS.peers);
-  return { policy: idOf(policy), peers, peersOmitted: all.length - peers.length };
+  return { policy: idOf(policy), peers, peersOmitted: all.length - peers.length, ...requestedOf(policy, pairs) };
+}
+
+function requestedOf({ request }: PolicyEntry, pairs: readonly Pair[]): Pick<PolicyRuns, "requested"> {
+  if (request === undefined || pairs.some(({ answer }) => answer?.request !== request)) return {};
+  const failures = pairs.flatMap(({ runs: { peer }, answer }) => (answer?.failure ? { peer, ...answer.failure } : []));
+  return { requested: { request, failures: failures.sort(deferralsLast).slice(0, RUNS_LIMITS.failures) } };
 }

@@ -1,7 +1,12 @@
 /** Decides from its targets how a policy stands with one peer. Pure. Times are epoch milliseconds. */
 import Type, { type Static } from "typebox";
 import type { PolicyEntry } from "../../../contract/documents/documents.ts";
-import type { MissingReason, PeerRuns, SyncTarget } from "../../../contract/reports/federation-reports.ts";
+import {
+  isDeferral,
+  type MissingReason,
+  type PeerRuns,
+  type SyncTarget,
+} from "../../../contract/reports/federation-reports.ts";
 import { wholeSeconds } from "../../../model/whole-seconds.ts";
 import { nextRunMs } from "../../../platform/scheduling/schedule.ts";
 import { bySeverity, type ReportedTarget } from "../report.ts";
@@ -13,10 +18,17 @@ export const RunRecordSchema = Type.Object({
   hasSucceeded: Type.Boolean(),
   /** Present while runs fail, or are overdue without a reason. */
   behind: Type.Optional(Type.Object({ sinceMs: Type.Number(), reason: Type.Optional(Type.String()) })),
+  /** The result of the last requested run. */
+  answer: Type.Optional(
+    Type.Object({
+      request: Type.String(),
+      failure: Type.Optional(Type.Object({ collection: Type.String(), reason: Type.String() })),
+    }),
+  ),
 });
 export type RunRecord = Static<typeof RunRecordSchema>;
 
-export type RecordedTarget = Pick<ReportedTarget, "report" | "succeededMs">;
+export type RecordedTarget = Pick<ReportedTarget, "report" | "succeededMs" | "firstOutcome">;
 
 /** Shorter failures are ordinary, as when a peer restarts. */
 const FAILING_MS = 5 * 60_000;
@@ -37,6 +49,34 @@ export function withSuccess(record: RunRecord, targets: readonly RecordedTarget[
   const known = times.filter((atMs) => atMs !== undefined);
   if (known.length === 0 || known.length < times.length) return record;
   return { ...record, sinceMs: Math.min(...known), hasSucceeded: true };
+}
+
+/** The record with the result of the requested run, once that has ended. The targets have started with this request. */
+export function withAnswer(
+  record: RunRecord,
+  targets: readonly RecordedTarget[],
+  request: string | undefined,
+): RunRecord {
+  if (request === undefined || request === record.answer?.request) return record;
+  const failures = [];
+  for (const target of targets) {
+    const report = target.report();
+    if (report === undefined) continue;
+    const outcome = target.firstOutcome ?? failureToStart(report);
+    if (outcome === undefined) return record;
+    if (outcome !== "complete") failures.push({ collection: report.collection, reason: outcome });
+  }
+  const [failure] = failures.sort(deferralsLast);
+  return { ...record, answer: { request, ...(failure && { failure }) } };
+}
+
+/** A target that cannot run at all has no first run. */
+function failureToStart({ state, reason }: SyncTarget): MissingReason | undefined {
+  return state === "Failed" ? reason : undefined;
+}
+
+export function deferralsLast(a: { readonly reason: string }, b: { readonly reason: string }): number {
+  return Number(isDeferral(a.reason)) - Number(isDeferral(b.reason));
 }
 
 /** When the second run after `sinceMs` has begun at the latest. */

@@ -95,3 +95,8 @@ export function isComplete(view: TargetView): boolean {
   const { state, reason } = stateOf(view);
   return state === "Synced" || (state === "Incomplete" && reason === "standing-by" && !view.counts.has("queued"));
 }
+
+/** Whether files still await their turn, as while another target fetches them. */
+export function isUnderWay({ blocked, counts }: TargetView): boolean {
+  return blocked === undefined && [...WAITING].some((reason) => counts.has(reason));
+}

@@ -27,6 +27,7 @@ test.each([
     comparisons: new ComparisonPlan(),
     damagedIn: () => NO_FILES,
     isBanned: () => false,
+    isRequested: () => false,
     quotaOf: () => Number.POSITIVE_INFINITY,
     shortageChanged: () => {},
     nowMs: () => Date.parse("2026-01-02T03:04:05Z"),

@@ -46,6 +46,7 @@ import { TargetFiles } from "./target-files.ts";
 import {
   blocksAllFiles,
   isComplete,
+  isUnderWay,
   reportedCounts,
   reportedReason,
   stateOf,
@@ -69,6 +70,8 @@ export interface TargetDeps {
   readonly isBanned: (peer: string) => boolean;
   readonly maxBytes: number;
   readonly logger: Logger;
+  /** Whether the run that a user has requested for the policy is still to be made. */
+  readonly isRequested: (planned: PlannedTarget) => boolean;
   readonly ran: (result: RunResult) => void;
   readonly inventories: Pick<Inventories, "ask">;
   readonly comparisons: ComparisonPlan;
@@ -125,6 +128,7 @@ export class Target implements ReportedTarget {
   /** From the start of a run until it has succeeded. */
   #isRunOpen = false;
   #succeededMs: number | undefined;
+  #firstOutcome: ReportedTarget["firstOutcome"];
   #listFailed = false;
   /** True if the peer lists the collection or has not been asked yet. */
   #isOffered = true;
@@ -172,6 +176,8 @@ export class Target implements ReportedTarget {
     this.#shortage = new ShortageWait(deps.nowMs);
     this.#clock = new RunClock(policy, deps);
     if (planned.mirror?.dividedAmong !== undefined) this.#clock.retryIn(SETTLE_MS);
+    // A request is part of the policy, so each new one restarts its targets.
+    if (this.#clock.everRuns && deps.isRequested(planned)) this.#clock.retryIn(0);
     // Permanent until the document changes.
     if (!this.#clock.everRuns) {
       this.#blocked = "bad-schedule";
@@ -227,6 +233,7 @@ export class Target implements ReportedTarget {
    */
   async run(signal: AbortSignal): Promise<void> {
     await this.#files.begin({ maxBytes: this.maxBytes, onlySound: this.planned.policy.onlySound === true });
+    if (this.#deps.isRequested(this.planned)) await this.#files.limitWaits(this.#deps.nowMs());
     this.#halted = undefined;
     this.#recordVersion = undefined;
     while (!signal.aborted) {
@@ -246,9 +253,17 @@ export class Target implements ReportedTarget {
   }
 
   #noteOutcome(): void {
-    if (!this.#isRunOpen || !isComplete(this.#view)) return;
-    this.#isRunOpen = false;
-    this.#succeededMs = this.#deps.nowMs();
+    if (!this.#isRunOpen) return;
+    const view = this.#view;
+    if (isComplete(view)) {
+      this.#isRunOpen = false;
+      this.#succeededMs = this.#deps.nowMs();
+      this.#firstOutcome ??= "complete";
+    } else if (!isUnderWay(view)) this.#firstOutcome ??= stateOf(view).reason ?? "failed";
+  }
+
+  get firstOutcome(): ReportedTarget["firstOutcome"] {
+    return this.#firstOutcome;
   }
 
   get succeededMs(): number | undefined {
