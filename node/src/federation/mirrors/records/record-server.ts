@@ -143,7 +143,7 @@ export class RecordServer {
     const signed = version > (query.after ?? -1) && { signed: this.#signedFor(caller, served) };
     // With a state that is never current, a plain peer asks again at once, and gets its closure.
     const cursor = () =>
-      caller.isPlain && signed
+      caller.isPlain && signed && isOwn(held)
         ? { state: "outdated" }
         : this.tags.cursorFor(caller, versionOf(held, caller, isAdmitted));
     if (isAdmitted) {

@@ -377,9 +377,13 @@ export class Recovery implements Component {
     { nodeId, isPlain, isTrusted }: PeerCaller,
     { collection, after, local, follows }: RecordQuery,
   ): PublishOptions {
-    // A plain holder that sends no report closes its copy only for a later version than its own.
-    const isCurrent = after !== undefined && after === this.#parts.store.own(collection)?.version;
-    if (isPlain) return { isForced: isTrusted && follows === undefined && local !== undefined && isCurrent };
+    if (isPlain) {
+      // A holder that sends no report closes its copy only for a later version than its own. A deletion has closed it already.
+      const own = this.#parts.store.own(collection);
+      return {
+        isForced: isTrusted && follows === undefined && own !== undefined && after === own.version && !isDeletion(own),
+      };
+    }
     // A holder also asks without a report, for example before an adoption.
     if ((follows ?? local) === undefined && this.#parts.canEnforce(nodeId)) return {};
     const mirror = local === undefined ? undefined : { node_id: literalId(nodeId), collection: local };
