@@ -54,14 +54,11 @@ async function post(body: object) {
   return answer;
 }
 
-test.each([
-  [true, "onlypublic"],
-  [false, "onlypubl"],
-])("a prefix query with word_forms %s reveals no word of a hidden page", async (hasForms, expected) => {
+test.each([true, false])("a prefix query with word_forms %s reveals no word of a hidden page", async (hasForms) => {
   const found = await post({ query: "only*", word_forms: hasForms, stats: true, features: true, timeout_ms: 10_000 });
   const { stats, results } = found.json<SearchResponseMessage>();
   expect(results).toHaveLength(1);
-  expect(stats?.units.flat().map(({ term }) => term)).toEqual([expected]);
+  expect(stats?.units.flat().map(({ term }) => term)).toEqual(["onlypublic"]);
 });
 
 test("the document's two members get ranked results and nothing else", async () => {

@@ -56,7 +56,7 @@ test(
         contact: "a@example.org",
         silent: "on",
       };
-      expect(await person.send("/collection?name=theses", "/collection/description", described)).toBe(303);
+      expect(await person.send("/collection?name=theses", "/collection", described)).toBe(303);
       expect(await opened()).toContain("This page is not in the archive");
       expect(await statusOfRemoved()).toBe(404);
       expect(await publicCollections(node)).toEqual(["default", "theses"]);

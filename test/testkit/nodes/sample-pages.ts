@@ -147,7 +147,7 @@ export async function addSampleContent(node: TestNode, person: LoggedIn): Promis
     language: "en",
     contact: "a@example.org",
   };
-  await send("/collection/description", { name: "town", ...description, featured: "on" });
+  await send("/collection", { name: "town", ...description, featured: "on" });
   const stripes = Buffer.from(Array.from({ length: 64 * 32 }, (_, index) => 60 + 2 * (index % 64)));
   await send("/collection/image?name=town", { image: new Blob([Buffer.from(pngImage(64, 32, stripes))]) });
   await archive.upload(FILE, "town");

@@ -1,7 +1,6 @@
 /**
  * The third sequenced document: the operator's entries of the settings model, with the credentials that they refer to.
  * A node gets it if its environment has `SETTINGS_VARIABLES`, and then ignores the entries in its configuration file.
- * The file has them all the same, because released nodes know nothing else.
  */
 import Type, { type Static } from "typebox";
 import { BrowserPodsSchema } from "../admin/browser-pods.ts";

@@ -1,6 +1,6 @@
 /**
  * The report on collections, copies, mirrors and transfers that a primary serves on the admin port. It has no times, and is constant
- * while the archive is idle. Older releases return 404.
+ * while the archive is idle.
  */
 import Type, { type Static } from "typebox";
 import { ProblemSummarySchema, SUMMARY_LIMITS } from "../admin/archive-problems.ts";

@@ -1,6 +1,6 @@
 /**
  * The report on the operator's crawls and campaigns that a primary serves on the admin port. It is constant while
- * nothing runs. Older releases return 404.
+ * nothing runs.
  */
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../documents/documents.ts";

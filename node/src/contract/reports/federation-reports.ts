@@ -1,8 +1,7 @@
 /**
  * The reports on peers, policies and discoveries that a node serves on the admin port. Each report is a separate
  * resource with an ETag. None contains a count or time that changes while the node is idle, so an unchanged report gets
- * a 304. The exception is the time of a policy's last success, which advances every ten minutes at most. Older releases
- * return 404 for these paths.
+ * a 304. The exception is the time of a policy's last success, which advances every ten minutes at most.
  */
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../documents/documents.ts";

@@ -1,6 +1,5 @@
 /**
  * The report on groups that a primary serves on the admin port. It is constant while no member and no collection changes.
- * Older releases return 404.
  */
 import Type, { type Static } from "typebox";
 import { NodeIdSchema } from "../documents/documents.ts";

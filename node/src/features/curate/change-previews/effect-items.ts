@@ -10,8 +10,7 @@ import { naming, shownName } from "../../../web/ui/slots.ts";
 
 export const PREVIEW_TEXTS = catalog("previews");
 
-/** A node of an earlier release sends no `shown`. */
-export type ShownEffects = Accepted<Omit<Effects, "shown"> & Partial<Pick<Effects, "shown">>>;
+export type ShownEffects = Accepted<Effects>;
 
 /** Whatever is in `shown` comes with a note. */
 export function hasEffects({ captures, isCut, files, partners, notes, removedCopies }: ShownEffects): boolean {
@@ -74,7 +73,7 @@ function removedLists({ promised, last, isCut, files }: Accepted<RemovedCopies>,
 /** A command may talk to a later release, whose codes are then shown as they are. */
 function linesOf(effects: ShownEffects, language: Language) {
   const t = PREVIEW_TEXTS[language];
-  const { captures, isCut, revisits, areRevisitsCut, files, shown = [], notes } = effects;
+  const { captures, isCut, revisits, areRevisitsCut, files, shown, notes } = effects;
   const [first, last] = [effects.first, effects.last].map((time) => time && FORMATS[language].day(time));
   const facts = [
     (captures > 0 || isCut || notes.some(({ code }) => code === "future-captures")) && t.captures(captures, isCut),

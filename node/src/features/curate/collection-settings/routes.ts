@@ -128,12 +128,9 @@ export const collectionSettingsRoutes = onPrimary<FeatureNeeds>(async (app, opti
     },
   );
 
-  // The second path is that of pages which an earlier release served.
-  for (const path of [COLLECTION_SETTINGS_PATH, `${COLLECTION_SETTINGS_PATH}/description`]) {
-    app.post(path, formRoute(contributorIn("any-collection"), { body: Form }), (request, reply) =>
-      submit(reply, options, request.body),
-    );
-  }
+  app.post(COLLECTION_SETTINGS_PATH, formRoute(contributorIn("any-collection"), { body: Form }), (request, reply) =>
+    submit(reply, options, request.body),
+  );
 });
 
 /** Saves everything that the form changes, or nothing if a part is invalid. */
