@@ -174,6 +174,8 @@ export const SYNC_POLICY_CONDITIONS = {
         "`spec.nodeName` or `spec.nodeSelector` matches no ArchiveNode. Correct it, or create or label one.",
       NoMatchingPeer:
         "`spec.peerIDs` or `spec.peerSelector` matches no FederationPeer, or `spec.mirror.peerRef` names none with a node id. Correct it, or create or label one.",
+      ContestedPeerID:
+        "Different archives claim to have had an id of `spec.peerIDs`, so its key may be stolen. The id selects none of them. Replace it with the partner's present id.",
       NoMatchingCollection:
         "No matched ArchiveNode has a collection that `spec.collections.include` names. The message names it. Correct it, or add it to an ArchiveNode.",
     },

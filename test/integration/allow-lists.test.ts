@@ -201,3 +201,16 @@ test("a policy names a peer by the id that it had before, also after a restart, 
   await world.quiet();
   expect((await world.writes()).slice(writes).map(({ objectRef }) => objectRef)).toEqual([]);
 });
+
+test("a former id that a second archive claims selects neither, and the policy says so", async () => {
+  const thief = "f".repeat(64);
+  formerIDs.set(thief, [ids.alpha]);
+  await objects.peer("thief", { nodeID: thief, endpoints: [{ name: "main", url: PRIVATE_ADDRESS }] });
+  const conditions = async () => (await world.get<SyncPolicy & KubeObject>("SyncPolicy", "named"))?.status?.conditions;
+  const contested = { reason: "ContestedPeerID", message: expect.stringContaining("thief") as unknown };
+  await expect.poll(conditions, SOON).toContainEqual(expect.objectContaining(contested));
+  const programmed = async () => (await objects.federation("beta")).policies.map(({ name }) => name);
+  await expect.poll(programmed, SOON).toEqual(["copy"]);
+  await world.remove("FederationPeer", "thief");
+  await expect.poll(programmed, SOON).toEqual(["named", "copy"]);
+});

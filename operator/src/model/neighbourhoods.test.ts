@@ -1,10 +1,13 @@
 /** A namespace with two thousand peers: what a change costs, counted in objects that are looked into, and what it brings. */
-import type { ArchiveNode, FederationPeer } from "@archivestream/crds";
+import type { ArchiveNode, FederationPeer, SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { expect, test } from "vitest";
+import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
+import { nodeFederation } from "../documents/federation-content.ts";
 import { Neighbourhoods } from "./neighbourhoods.ts";
 import { resolvePeer } from "./resolved-peers.ts";
+import { contestedPeerIds, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
 
 const PEERS = 2_000;
 const NAMESPACE = "archives";
@@ -149,4 +152,44 @@ test("another namespace can neither choose the addresses of a reference nor lift
     expect.stringContaining("https://museum.museum.svc"),
   ]);
   expect(resolvePeer(reference("library", "museum", "Blocked"), nodeAt, () => []).nodeID).toBe(id(1));
+});
+
+const [RETIRED, PARTNER, THIEF] = [id(10), id(11), id(12)];
+const HAD_IT = { status: { formerNodeIDs: [RETIRED] } };
+const movedTo = (nodeID: string) => ({ status: { successor: { nodeID } } });
+
+function policyWith(spec: SyncPolicy["spec"]): readonly ResolvedPolicy[] {
+  const metadata = { namespace: NAMESPACE, name: "copy", uid: "u" };
+  return resolvePolicies([{ metadata, spec: { nodeSelector: {}, ...spec } } as SyncPolicy]);
+}
+
+test.each<[string, object, PeerOptions, PeerOptions, readonly string[]]>([
+  ["both had it", { nodeID: PARTNER }, HAD_IT, HAD_IT, []],
+  ["the thief has moved to it", { nodeID: PARTNER }, HAD_IT, movedTo(RETIRED), []],
+  ["the partner is blocked", { nodeID: PARTNER, admission: "Blocked" }, HAD_IT, HAD_IT, []],
+  ["the partner is for another ArchiveNode", { nodeID: PARTNER, nodeName: "other" }, HAD_IT, HAD_IT, []],
+  ["the partner's object has it", { nodeID: RETIRED }, movedTo(PARTNER), HAD_IT, [RETIRED]],
+])("a retired id does not select its thief when %s", (_when, spec, ofPartner, ofThief, selected) => {
+  const { neighbourhoods, put } = namespace();
+  put("partner", spec, ofPartner);
+  put("thief", { nodeID: THIEF }, ofThief);
+  const { peers } = neighbourhoods.of(NAMESPACE);
+  const policies = policyWith({ peerIDs: [RETIRED], interval: "1h" });
+  const { federation } = nodeFederation(archiveNode({}), { peers, policies });
+  expect(federation.policies.flatMap((policy) => policy.peers)).toEqual(selected);
+  expect(policies.map((policy) => contestedPeerIds(policy, peers).get(RETIRED))).toEqual([
+    expect.arrayContaining(["thief"]),
+  ]);
+});
+
+test("objects of one archive do not contest its former id, and a contest ends with the other claim", () => {
+  const { neighbourhoods, put, gone } = namespace();
+  put("old", { nodeID: RETIRED }, movedTo(PARTNER));
+  put("partner", { nodeID: PARTNER }, HAD_IT);
+  const otherIds = () => neighbourhoods.of(NAMESPACE).peers.find(({ name }) => name === "partner")?.otherIDs;
+  expect(otherIds()).toEqual([RETIRED]);
+  put("thief", { nodeID: THIEF }, HAD_IT);
+  expect(otherIds()).toEqual([]);
+  gone("thief");
+  expect(otherIds()).toEqual([RETIRED]);
 });

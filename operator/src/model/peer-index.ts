@@ -3,6 +3,7 @@
  * object and for others of the same archive, however many peers there are.
  */
 import type { FederationPeer } from "@archivestream/crds";
+import { settleFormerIds } from "./former-ids.ts";
 import { byPrecedence, type ResolvedPeer, resolvedStatusOf } from "./resolved-peers.ts";
 
 export class PeerIndex {
@@ -51,7 +52,7 @@ export class PeerIndex {
    * stale.
    */
   get all(): readonly ResolvedPeer[] {
-    this.#all ??= [...this.#byName.values()].sort(byPrecedence);
+    this.#all ??= settleFormerIds([...this.#byName.values()].sort(byPrecedence));
     return this.#all;
   }
 

@@ -25,6 +25,8 @@ export interface ResolvedPeer {
   readonly nodeID: string | undefined;
   /** The ids that the archive had before `nodeID` or has moved to, as far as they are known. */
   readonly otherIDs: readonly string[];
+  /** Ids that it claims like `otherIDs`, as does another archive. Only the list of a namespace's peers has them. */
+  readonly contestedIDs?: readonly string[];
   /** The ArchiveNode that it references. */
   readonly nodeRef: ObjectKey | undefined;
   /** Name of the Secret with its invitation. */

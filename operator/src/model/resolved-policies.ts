@@ -62,6 +62,17 @@ export function unknownPeerIds({ peerIDs }: ResolvedPolicy, peers: readonly Reso
   return peerIDs === undefined ? [] : [...peerIDs.difference(new Set(peers.flatMap(allIdsOf)))];
 }
 
+/** The ids of `spec.peerIDs` that several archives claim, each with the names of their FederationPeers. */
+export function contestedPeerIds(
+  { peerIDs }: ResolvedPolicy,
+  peers: readonly ResolvedPeer[],
+): ReadonlyMap<string, readonly string[]> {
+  const claimants = new Map<string, string[]>();
+  for (const { name, contestedIDs = [] } of peers)
+    for (const id of contestedIDs) if (peerIDs?.has(id)) claimants.getOrInsert(id, []).push(name);
+  return claimants;
+}
+
 function allIdsOf({ nodeID, otherIDs }: ResolvedPeer): readonly string[] {
   return nodeID === undefined ? [] : [nodeID, ...otherIDs];
 }

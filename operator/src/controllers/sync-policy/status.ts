@@ -177,6 +177,12 @@ function resolvedCondition(input: PolicyStatusInput): PolicyVerdict {
     const message = `FederationPeer ${owner} does not exist or has no node id yet; create it, or correct spec.mirror.peerRef. A mirror that has started keeps its files and last rules`;
     return verdict("ResolvedRefs", "False", "NoMatchingPeer", message);
   }
+  const [contested] = input.contestedPeers ?? [];
+  if (contested !== undefined) {
+    const [id, names] = contested;
+    const message = `different archives claim node id ${id}, so its key may be stolen, and it does not select FederationPeer ${listNames(names)}; ask the partner for its present id, and put that into spec.peerIDs`;
+    return verdict("ResolvedRefs", "False", "ContestedPeerID", message);
+  }
   if (unknownPeers.length > 0) {
     const message = `no FederationPeer has node id ${listNames(unknownPeers)}; correct spec.peerIDs, or add the peer`;
     return verdict("ResolvedRefs", "False", "NoMatchingPeer", message);

@@ -17,6 +17,7 @@ import type { FederationReports } from "../../model/federation-facts.ts";
 import type { Neighbourhood } from "../../model/neighbourhoods.ts";
 import { hasPeeringOutage } from "../../model/peering-outage.ts";
 import {
+  contestedPeerIds,
   mirrorEntries,
   ownerOf,
   pairsOf,
@@ -73,6 +74,8 @@ export interface PolicyView {
   readonly matchedPeers: number;
   /** Node ids that the policy names but no FederationPeer has. */
   readonly unknownPeers?: readonly string[];
+  /** Former ids that the policy names and several archives claim, with the names of their FederationPeers. */
+  readonly contestedPeers?: ReadonlyMap<string, readonly string[]>;
   /** Node id of the owner of a mirror. */
   readonly owner?: string | undefined;
   /** Names of FederationPeers, by node id. */
@@ -103,6 +106,7 @@ export function policyViewOf(object: SyncPolicy, input: PolicyViewInput): Policy
     nodes: matched.map((node) => atNode(node, policy, input)),
     matchedPeers: peers.filter((peer) => selectsPeer(policy, peer)).length,
     unknownPeers: unknownPeerIds(policy, peers),
+    contestedPeers: contestedPeerIds(policy, peers),
     owner: ownerOf(policy, peers),
     peerNames: new Map(peers.map(({ nodeID, name }) => [nodeID, name])),
     unknownCollections: unknownCollections(policy, matched, input),
