@@ -44,7 +44,8 @@ export interface Placement {
   readonly group?: { readonly name: string; readonly refusal: CrawlRefusal | undefined };
 }
 
-export type Around = Pick<Neighbourhoods, "nodes" | "peer"> & {
+export type Around = Pick<Neighbourhoods, "nodes"> & {
+  readonly peer: Neighbourhoods["referencedPeer"];
   readonly node: (namespace: string, name: string) => ArchiveNode | undefined;
 };
 

@@ -5,9 +5,10 @@ import { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
 import { nodeFederation } from "../documents/federation-content.ts";
+import { discoveredName } from "./generated-names.ts";
 import { Neighbourhoods } from "./neighbourhoods.ts";
 import { resolvePeer } from "./resolved-peers.ts";
-import { contestedPeerIds, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
+import { contestedPeerIds, ownerOf, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
 
 const PEERS = 2_000;
 const NAMESPACE = "archives";
@@ -192,4 +193,27 @@ test("objects of one archive do not contest its former id, and a contest ends wi
   expect(otherIds()).toEqual([]);
   gone("thief");
   expect(otherIds()).toEqual([RETIRED]);
+});
+
+test("the generated name of a former id means the approved peer, unless an object has it or the id is contested", () => {
+  const { neighbourhoods, put, gone } = namespace();
+  const peerRef = { name: discoveredName(RETIRED) };
+  const policies = policyWith({ mirror: { name: "theirs", collection: "news", peerRef } });
+  const node = archiveNode({ spec: { restoreFrom: { peerRef } } });
+  const expectOwner = (nodeID: string | undefined) => {
+    const { federation } = nodeFederation(node, { peers: neighbourhoods.of(NAMESPACE).peers, policies });
+    const mirrored = policies.map((policy) => ownerOf(policy, neighbourhoods.of(NAMESPACE).peers))[0];
+    const referenced = neighbourhoods.referencedPeer({ namespace: NAMESPACE, ...peerRef })?.nodeID;
+    expect([referenced, mirrored, federation.policies[0]?.peers?.[0]]).toEqual([nodeID, nodeID, nodeID]);
+  };
+  put("partner", { nodeID: PARTNER, admission: "Pending" }, HAD_IT);
+  expectOwner(undefined);
+  put("partner", { nodeID: PARTNER }, { ...HAD_IT, generation: 2 });
+  expectOwner(PARTNER);
+  put(peerRef.name, { nodeID: RETIRED, origin: "Discovered", admission: "Approved" });
+  expectOwner(RETIRED);
+  gone(peerRef.name);
+  expectOwner(PARTNER);
+  put("thief", { nodeID: THIEF }, HAD_IT);
+  expectOwner(undefined);
 });

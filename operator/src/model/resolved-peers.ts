@@ -27,6 +27,8 @@ export interface ResolvedPeer {
   readonly otherIDs: readonly string[];
   /** Ids that it claims like `otherIDs`, as does another archive. Only the list of a namespace's peers has them. */
   readonly contestedIDs?: readonly string[];
+  /** Likewise, for an approved peer: the generated names of `otherIDs` that no object has. References to these mean it. */
+  readonly formerNames?: readonly string[];
   /** The ArchiveNode that it references. */
   readonly nodeRef: ObjectKey | undefined;
   /** Name of the Secret with its invitation. */
