@@ -145,3 +145,20 @@ test("a block loses its owners, so that it outlives them, and it stays when a pe
   expect(nextStep(view([reporter("one", { mode: "Propose" })], waiting))).toEqual({ do: "nothing" });
   expect(ownersAfter(view([ONE], waiting))).toEqual(["one"]);
 });
+
+const SILENT = [reporter("one", { mode: "Propose", ttl: "1h" }), reporter("two", { mode: "Propose", ttl: "2h" })];
+
+test.each<[string, StoredPeer["spec"], readonly Reporter[], number]>([
+  ["removed", {}, SILENT, 2],
+  ["changed to Pending", { admission: "Pending" }, SILENT, 2],
+  ["removed without any ArchiveNode", {}, [], 72],
+])("after a block is %s, the object of a silent peer stays for the TTL", (_how, spec, reporters, hours) => {
+  const blocked = stored([ONE], "Blocked");
+  const lifted = view(reporters, { ...blocked, spec: { ...stored([ONE]).spec, ...spec } });
+  const silence = new SilenceTracker();
+  const stepAt = (nowMs: number) => nextStep(lifted, silence.update("a", lifted, nowMs).expired).do;
+  const ttlMs = hours * 3_600_000;
+  expect(silence.update("a", view(reporters, blocked), 0).leftMs).toBeUndefined();
+  expect([ttlMs, 2 * ttlMs - 1, 2 * ttlMs].map(stepAt)).toEqual(["nothing", "nothing", "remove"]);
+  expect(ownersAfter({ ...lifted, reporters: [ONE] })).toEqual(["one"]);
+});

@@ -56,7 +56,10 @@ export function idsByName(page: AdminDiscoveries): ReadonlyMap<string, string> {
   return known;
 }
 
-/** @param expired - UIDs of ArchiveNodes that have not reported the peer for longer than their TTL */
+/** Stands for an object without owners among the UIDs of silent ArchiveNodes. */
+export const NO_OWNER = "none";
+
+/** @param expired - UIDs of ArchiveNodes that have not reported the peer for longer than their TTL, or {@link NO_OWNER} */
 export function nextStep(view: DiscoveryView, expired: ReadonlySet<string> = new Set()): Step {
   const { stored } = view;
   if (isForeign(stored)) return { do: "nothing" };
@@ -72,9 +75,12 @@ export function nextStep(view: DiscoveryView, expired: ReadonlySet<string> = new
  * A block has no owners. Otherwise it would be deleted with its ArchiveNodes, and a rule would approve the peer when
  * they are created again.
  */
-function stepForBlock(view: DiscoveryView, { metadata }: StoredPeer): Step {
-  const hasOwners = (metadata.ownerReferences ?? []).some(({ kind }) => kind === "ArchiveNode");
-  return hasOwners ? { do: "apply", object: desiredPeer(view, [], []) } : { do: "nothing" };
+function stepForBlock(view: DiscoveryView, stored: StoredPeer): Step {
+  return hasOwners(stored) ? { do: "apply", object: desiredPeer(view, [], []) } : { do: "nothing" };
+}
+
+function hasOwners({ metadata }: StoredPeer): boolean {
+  return (metadata.ownerReferences ?? []).some(({ kind }) => kind === "ArchiveNode");
 }
 
 /** The objects that people wrote for the same archive. None replaces the discovered one while a node lists the id and lacks them. */
@@ -100,8 +106,8 @@ function stepByReports(view: DiscoveryView, expired: ReadonlySet<string>): Step 
     const state = reportStateOf(reporter, view);
     return state === "vouches" || (state === "silent" && !expired.has(reporter.node.metadata.uid));
   });
-  if (holding.length === 0)
-    return { do: stored === undefined || isDecided || wasBlocked(stored) ? "nothing" : "remove" };
+  const isWaiting = awaitsOwner(stored) && !expired.has(NO_OWNER);
+  if (holding.length === 0) return { do: stored === undefined || isDecided || isWaiting ? "nothing" : "remove" };
   const endpoints = holding.flatMap(({ reports }) => endpointsOf(reports, nodeID));
   // An object on which a person decided keeps its owners.
   const owners = isDecided ? view.reporters.filter((one) => holding.includes(one) || owns(one, stored)) : holding;
@@ -109,9 +115,9 @@ function stepByReports(view: DiscoveryView, expired: ReadonlySet<string>): Step 
   return stored !== undefined && isUpToDate(stored, object) ? { do: "nothing" } : { do: "apply", object };
 }
 
-/** A person has changed a block to `Pending`. The pods have yet to report the peer again, and no rule may approve it then. */
-function wasBlocked({ metadata, spec }: StoredPeer): boolean {
-  return spec.admission === "Pending" && (metadata.ownerReferences ?? []).length === 0;
+/** An undecided object without owners, as after a block was lifted. It is kept for the TTL, so that pods can report the peer again. */
+export function awaitsOwner(stored: StoredPeer | undefined): boolean {
+  return stored !== undefined && !hasOwners(stored) && !isDecidedByUser(stored);
 }
 
 function isDecidedByUser(stored: StoredPeer | undefined): boolean {
