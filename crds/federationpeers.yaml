@@ -533,7 +533,7 @@ spec:
                     - Pending
                     - Blocked
                   maxLength: 8
-                  description: "`spec.admission`, or its default. `Blocked` also while every matched node blocks an approved peer."
+                  description: "`spec.admission`, or its default. `Blocked` also while every matched node blocks the peer."
                 address:
                   type: string
                   maxLength: 2048

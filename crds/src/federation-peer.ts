@@ -405,8 +405,7 @@ export const FederationPeerStatusSchema = object(
       observedGeneration: observedGeneration(),
       admission: enumOf(
         {
-          description:
-            "`spec.admission`, or its default. `Blocked` also while every matched node blocks an approved peer.",
+          description: "`spec.admission`, or its default. `Blocked` also while every matched node blocks the peer.",
         },
         ["Approved", "Pending", "Blocked"],
       ),

@@ -5,7 +5,12 @@
  */
 import { type FederationPeer, LABELS, type SyncPolicy } from "@archivestream/crds";
 import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
-import { ADMIN_PATHS, type AdminPeers, type FederationDocument } from "@archivestream/node/contract";
+import {
+  ADMIN_PATHS,
+  type AdminDiscoveries,
+  type AdminPeers,
+  type FederationDocument,
+} from "@archivestream/node/contract";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { serviceUrl } from "../../operator/src/cluster/peer-address.ts";
 import { discoveredName } from "../../operator/src/model/generated-names.ts";
@@ -213,4 +218,34 @@ test("a former id that a second archive claims selects neither, and the policy s
   await expect.poll(programmed, SOON).toEqual(["copy"]);
   await world.remove("FederationPeer", "thief");
   await expect.poll(programmed, SOON).toEqual(["named", "copy"]);
+});
+
+test("an unlisted archive that changes its key leaves one pending object, which shows a block of the old id", async () => {
+  const [old, present] = ["1".repeat(64), "2".repeat(64)];
+  const found = { endpoints: [PRIVATE_ADDRESS], capabilities: [], source: "gossip" as const };
+  const discover = async (...discoveries: AdminDiscoveries["discoveries"]) => {
+    operator.standIn.reports.set(ADMIN_PATHS.discoveries, () => ({ discoveries, overBudget: false }));
+    await operator.restart();
+  };
+  const status = async () => (await peer(present))?.status;
+  await discover({ ...found, nodeID: old });
+  await expect.poll(() => peer(old), SOON).toBeDefined();
+  await discover({ ...found, nodeID: old }, { ...found, nodeID: present, formerIDs: [old] });
+  await expect.poll(status, SOON).toMatchObject({ admission: "Pending", formerNodeIDs: [old] });
+  await expect.poll(() => peer(old), SOON).toBeUndefined();
+
+  // Pods do not report an archive that they block.
+  await discover({ ...found, nodeID: old });
+  await world.quiet();
+  expect(await peer(old)).toBeUndefined();
+  await objects.peer("retired", { nodeID: old, admission: "Blocked" });
+  const reasons = async () => (await status())?.conditions?.map(({ reason }) => reason);
+  await expect.poll(reasons, SOON).toEqual(["Accepted", "BlockedUnderOtherID", "NotTrusted"]);
+  expect((await status())?.admission).toBe("Blocked");
+  const writes = await world.quiet();
+  await operator.restart();
+  await world.quiet();
+  expect((await world.writes()).slice(writes).map(({ objectRef }) => objectRef)).toEqual([]);
+  await world.remove("FederationPeer", "retired");
+  await expect.poll(status, SOON).toMatchObject({ admission: "Pending" });
 });

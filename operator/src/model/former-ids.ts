@@ -32,3 +32,11 @@ export function settleFormerIds(peers: readonly ResolvedPeer[]): readonly Resolv
 export function hasName(peer: Pick<ResolvedPeer, "name" | "formerNames">, name: string | undefined): boolean {
   return name !== undefined && (peer.name === name || (peer.formerNames?.includes(name) ?? false));
 }
+
+const formerIds = new WeakMap<readonly ResolvedPeer[], ReadonlySet<string>>();
+
+/** The former ids in the statuses of the peers. Contested ones are included: their keys are retired, whoever is right. */
+export function formerIdsAmong(peers: readonly ResolvedPeer[]): ReadonlySet<string> {
+  const idsOf = ({ object }: ResolvedPeer) => object.status?.formerNodeIDs ?? [];
+  return formerIds.getOrInsertComputed(peers, () => new Set(peers.flatMap(idsOf)));
+}

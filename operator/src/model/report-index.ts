@@ -17,18 +17,25 @@ function indexOnce<P extends object, T extends Named>(list: (page: P) => readonl
 export const peersById = indexOnce(({ peers }: AdminPeers) => peers);
 export const discoveriesById = indexOnce(({ discoveries }: AdminDiscoveries) => discoveries);
 
-/** Node ids whose entries differ between the two pages. */
-export function changedPeers(now: AdminPeers | undefined, before: AdminPeers | undefined): readonly string[] {
-  const entriesOf = (page?: AdminPeers): ById<AdminPeers["peers"][number]> => (page ? peersById(page) : new Map());
+/** Node ids whose entries differ between two pages. @param byId - the index of such a page */
+export function changedEntries<P extends object>(
+  byId: (page: P) => ById<Named>,
+  now: P | undefined,
+  before: P | undefined,
+): readonly string[] {
+  if (now === before) return [];
+  const entriesOf = (page?: P): ById<Named> => (page ? byId(page) : new Map());
   const current = entriesOf(now);
   const old = entriesOf(before);
   const ids = new Set([...current.keys(), ...old.keys()]);
   return [...ids].filter((id) => JSON.stringify(current.get(id)) !== JSON.stringify(old.get(id)));
 }
 
-const formerIds = new WeakMap<AdminPeers, ReadonlySet<string>>();
+type Entries = readonly { readonly formerIDs?: readonly string[] }[];
 
-/** The ids that the peers of a page had before they changed their keys. */
-export function formerIdsIn(page: AdminPeers): ReadonlySet<string> {
-  return formerIds.getOrInsertComputed(page, () => new Set(page.peers.flatMap(({ formerIDs = [] }) => formerIDs)));
+const formerIds = new WeakMap<Entries, ReadonlySet<string>>();
+
+/** The ids that the peers or discoveries of a page had before they changed their keys. */
+export function formerIdsIn(entries: Entries): ReadonlySet<string> {
+  return formerIds.getOrInsertComputed(entries, () => new Set(entries.flatMap(({ formerIDs = [] }) => formerIDs)));
 }

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { ADMIN_PATHS } from "../../../node/src/contract/admin/admin-api.ts";
 import { federationUrl } from "../../../node/src/contract/identity/federation-url.ts";
-import type { AdminPeers } from "../../../node/src/contract/reports/federation-reports.ts";
+import type { AdminDiscoveries, AdminPeers } from "../../../node/src/contract/reports/federation-reports.ts";
 import { ensureLocalIdentity } from "../../../node/src/federation/identity/local-identity.ts";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import { addPeer } from "../../testkit/clients/running-node.ts";
@@ -61,4 +61,21 @@ test("a peer that has changed its key is reported with its former id, and as blo
   await archive.trust([moved.new]);
   await expect.poll(reported, SOON).toMatchObject([{ state: "alive" }]);
   expect((await reported())[0]).not.toHaveProperty("isBlocked");
+});
+
+test("a discovered archive that has changed its key is reported with its former id", async () => {
+  await using peer = await startTestNode({ args: ["--trust", "Public"] });
+  const { keys, token: accessTokenFile } = localFiles(peer.dataDir);
+  const moved = await rotateIdentityKey(keys, new Date());
+  await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
+  await using archive = await operatedArchive(1);
+  const member = archive.members[0] as OperatedMember;
+  await archive.trust([]);
+  await archive.publish({ seeds: [federationUrl(peer.url) ?? ""], discovery: { mode: "Propose" } });
+  await member.start();
+  const reported = async () =>
+    ((await member.client.call(ADMIN_PATHS.discoveries)).json as AdminDiscoveries).discoveries;
+  await expect
+    .poll(reported, SOON)
+    .toContainEqual(expect.objectContaining({ nodeID: moved.new, formerIDs: [moved.old] }));
 });

@@ -8,6 +8,8 @@ import { NodeIdSchema } from "../documents/documents.ts";
 import { MAX_MOVES } from "../identity/moves.ts";
 
 const Url = Type.String({ maxLength: 2048 });
+/** The ids that an archive had before its present one. Absent without any, and in older releases. */
+const FormerIds = Type.Optional(Type.Array(NodeIdSchema, { maxItems: MAX_MOVES }));
 /** Escaped and truncated by the node, because it may contain text from a peer. */
 const Message = Type.String({ maxLength: 256 });
 const Name = Type.String({ maxLength: 100 });
@@ -94,8 +96,7 @@ export const AdminPeersSchema = Type.Object({
       name: Type.Optional(Name),
       /** The identity to which it has moved, signed by its former key or its recovery key. `nodeID` stays valid. */
       successor: Type.Optional(NodeIdSchema),
-      /** The ids that it had before its present one. Absent without any, and in older releases. */
-      formerIDs: Type.Optional(Type.Array(NodeIdSchema, { maxItems: MAX_MOVES })),
+      formerIDs: FormerIds,
       state: PeerStateSchema,
       trust: TrustLevelSchema,
       /** The endpoint that worked last. */
@@ -281,6 +282,7 @@ export const AdminDiscoveriesSchema = Type.Object({
       nodeID: NodeIdSchema,
       /** The name by which the node shows it. Absent in older releases. */
       name: Type.Optional(Name),
+      formerIDs: FormerIds,
       endpoints: Type.Array(Url, { maxItems: 8 }),
       capabilities: Type.Array(Type.String({ maxLength: 16 }), { maxItems: 8 }),
       /** `handshake`: it connected to this node; `gossip`: another peer reported it. */

@@ -63,7 +63,7 @@ export class GossipReports {
     };
     this.peers = this.#cached(() => peersReport(written(), findings, gossip.addresses.report));
     this.discoveries = this.#cached(() =>
-      discoveriesReport(documents(), this.#discovered(), (nodeId) => vouching.isVouched(nodeId), names.of),
+      discoveriesReport(documents(), this.#discovered(), (nodeId) => vouching.isVouched(nodeId), findings),
     );
   }
 

@@ -141,7 +141,7 @@ export function discoveriesReport(
   documents: Documents,
   found: readonly PeerEntry[],
   isVouched: (nodeId: string) => boolean,
-  nameOf: (nodeId: string) => string,
+  { nameOf, formerIds }: Pick<Findings, "nameOf" | "formerIds">,
 ): AdminDiscoveries {
   const maxPeers = documents.federation?.discovery?.maxPeers ?? DEFAULT_MAX_DISCOVERIES;
   return {
@@ -150,9 +150,16 @@ export function discoveriesReport(
       const { capabilities } = signed.record;
       const endpoints = knownAddresses({ lastWorked, signed });
       const certified = isVouched(nodeId) ? { certified: true } : {};
-      return [
-        { nodeID: nodeId, name: nameOf(nodeId), endpoints, capabilities: [...capabilities], source, ...certified },
-      ];
+      const formerIDs = [...formerIds(nodeId)];
+      return {
+        nodeID: nodeId,
+        name: nameOf(nodeId),
+        ...(formerIDs.length > 0 && { formerIDs }),
+        endpoints,
+        capabilities: [...capabilities],
+        source,
+        ...certified,
+      };
     }),
     overBudget: found.length > maxPeers,
   };

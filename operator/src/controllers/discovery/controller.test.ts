@@ -42,6 +42,7 @@ async function writes(nodes: readonly object[], ours = false): Promise<readonly 
     facts,
     neighbourhoods: {
       nodes: () => (ours ? nodes : []),
+      of: () => ({ peers: [] }),
       sameArchive: () => [],
       isLeftToOthers: () => false,
       listed: { of: () => new Set() },

@@ -6,6 +6,7 @@ import { type BoundSource, source, topicSource } from "@archivestream/kube-runti
 import type { AdminDiscoveries } from "@archivestream/node/contract";
 import { RESOURCES } from "../../cluster/resource-types.ts";
 import type { FactChange } from "../../model/facts.ts";
+import { formerIdsAmong } from "../../model/former-ids.ts";
 import { discoveredName } from "../../model/generated-names.ts";
 import { hasAllowLists } from "../../model/listed-ids.ts";
 import { inNamespaceOf, nodeSources } from "../../wiring/watches.ts";
@@ -50,7 +51,8 @@ export function discoveryController(context: ControllerContext, allotments: Allo
       listed: neighbourhoods.listed.of(node),
       allotment: allotments.of(node),
     }));
-    return { nodeID, namespace: key.namespace, reporters, peers, stored };
+    const isFormerId = formerIdsAmong(neighbourhoods.of(key.namespace).peers).has(nodeID);
+    return { nodeID, namespace: key.namespace, reporters, peers, isFormerId, stored };
   };
   return {
     name: "discovery",

@@ -35,6 +35,8 @@ export interface DiscoveryView {
   readonly reporters: readonly Reporter[];
   /** The peers in the namespace that have this node id. */
   readonly peers: readonly ResolvedPeer[];
+  /** The status of a FederationPeer has the id as a former one. It outlasts the reports on a peer that is blocked. */
+  readonly isFormerId?: boolean;
   readonly stored: StoredPeer | undefined;
 }
 

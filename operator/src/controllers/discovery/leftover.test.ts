@@ -18,11 +18,19 @@ const AWARE: Reporter = {
   reports: [{ peers: { peers: [{ nodeID: NEW, formerIDs: [OLD], state: "alive", trust: "proven" }], addresses: [] } }],
 };
 
+const FOUND = { nodeID: NEW, formerIDs: [OLD], endpoints: [], capabilities: [], source: "gossip" as const };
+const DISCOVERING: Reporter = {
+  ...UNAWARE,
+  listed: new Set(),
+  reports: [{ discoveries: { discoveries: [FOUND], overBudget: false } }],
+};
+
 const object = (spec: StoredPeer["spec"] = {}, labels = {}, status = {}) =>
   ({ metadata: { labels }, spec: { origin: "Discovered", nodeID: OLD, ...spec }, status }) as StoredPeer;
 
 test.each<[string, boolean, Reporter, StoredPeer | undefined]>([
   ["a pod knows the id as a former one", true, AWARE, object()],
+  ["a discovered archive had the id", true, DISCOVERING, object()],
   ["an ArchiveNode had the id", true, { ...UNAWARE, node: { ...NODE, status: { formerNodeIDs: [OLD] } } }, object()],
   ["its status names a successor", true, UNAWARE, object({}, {}, { successor: { nodeID: NEW } })],
   ["the list that approved it has lost the id", true, AWARE, object({ admission: "Approved" }, BY_LIST)],

@@ -122,12 +122,12 @@ function bannedCondition({ peer: { object }, nodes }: PeerView): PeerDecision[] 
   return stored === undefined || isKnown ? [] : [{ type: "Banned", keep: { ...stored, type: "Banned" } }];
 }
 
-/** An approved peer is blocked if every matched node refuses it. Nodes that have not reported keep their state. */
+/** A peer is also blocked if every matched node refuses it. Nodes that have not reported keep their state. */
 export function effectiveAdmission({ peer, nodes }: PeerView): ResolvedPeer["admission"] {
   const { metadata, status } = peer.object;
   const wasRefused = status?.admission === "Blocked" && status.observedGeneration === metadata.generation;
   const isRefusedByAll = nodes.length > 0 && nodes.every(({ isRefused = wasRefused }) => isRefused);
-  return peer.admission === "Approved" && isRefusedByAll ? "Blocked" : peer.admission;
+  return isRefusedByAll ? "Blocked" : peer.admission;
 }
 
 function isDialled(view: PeerView): boolean {
@@ -179,7 +179,7 @@ function trustedCondition(view: PeerView): PeerDecision {
   if (peer.admission === "Blocked") return blockedCondition(view);
   const refused = refusalOf(view);
   if (refused !== undefined) return no("NotAccepted", refused.message);
-  if (peer.admission === "Pending") return no("AdmissionPending", pendingMessage(view));
+  if (peer.admission === "Pending") return undecidedCondition(view);
   const expires = peer.object.spec.trust?.expires;
   if (expires !== undefined && Date.parse(expires) <= now.getTime())
     return no("Expired", `trust expired at ${expires}; extend or remove spec.trust.expires`);
@@ -198,6 +198,20 @@ function trustedCondition(view: PeerView): PeerDecision {
       `${archiveNamed(lagging.node)} has not loaded the trust document yet; this takes up to two minutes`,
     );
   return loadedVerdict(view);
+}
+
+function undecidedCondition(view: PeerView): PeerDecision {
+  if (effectiveAdmission(view) === "Pending")
+    return verdict("Trusted", "False", "AdmissionPending", pendingMessage(view));
+  const refusing = view.nodes.find(({ blockedAs }) => blockedAs !== undefined);
+  return refusing === undefined ? pending("Trusted", STILL_BLOCKED) : blockedUnderOtherId(refusing);
+}
+
+const STILL_BLOCKED = "waiting for the nodes to report whether they still block the peer";
+
+function blockedUnderOtherId({ node, blockedAs }: PeerAtNode): PeerVerdict {
+  const message = `ArchiveNode ${node} blocks the archive under its other node id ${blockedAs}; to admit it, delete the FederationPeer that blocks that id, or remove the id from spec.discovery.deny`;
+  return verdict("Trusted", "False", "BlockedUnderOtherID", message);
 }
 
 function pendingMessage({ peer, successors }: PeerView): string {
@@ -238,18 +252,14 @@ function loadedVerdict(view: PeerView): PeerDecision {
   if (peer.nodeID === undefined || nodes.some(({ trust }) => trust === "unknown"))
     return pending("Trusted", "waiting for the nodes to report their trust documents");
   const refusing = nodes.find(({ isRefused }) => isRefused === true);
-  if (refusing?.blockedAs !== undefined) {
-    const message = `ArchiveNode ${refusing.node} blocks the archive under its other node id ${refusing.blockedAs}; to admit it, delete the FederationPeer that blocks that id, or remove the id from spec.discovery.deny`;
-    return verdict("Trusted", "False", "BlockedUnderOtherID", message);
-  }
+  if (refusing?.blockedAs !== undefined) return blockedUnderOtherId(refusing);
   if (refusing !== undefined) {
     const message = `an administrator of ArchiveNode ${refusing.node} has blocked the peer; unblock it on the archive's page /peers`;
     return verdict("Trusted", "False", "BlockedByAdministrator", message);
   }
   const conditions = peer.object.status?.conditions ?? [];
   const wasRefused = effectiveAdmission(view) === "Blocked" || conditions.some(({ reason }) => REFUSALS.has(reason));
-  if (wasRefused && nodes.some(({ isRefused }) => isRefused === undefined))
-    return pending("Trusted", "waiting for the nodes to report whether they still block the peer");
+  if (wasRefused && nodes.some(({ isRefused }) => isRefused === undefined)) return pending("Trusted", STILL_BLOCKED);
   return verdict("Trusted", "True", "Trusted", `every matched node (${nodes.length}) trusts the peer`);
 }
 
@@ -319,7 +329,7 @@ export function readyOf(view: PeerView, conditions: readonly ConditionSummary[])
   if (of("Accepted")?.status === "False") return no("NotAccepted", "Accepted");
   if (peer.admission === "Blocked")
     return no(of("Trusted")?.status === "False" ? "Blocked" : "BlockPending", "Trusted");
-  if (peer.admission === "Pending") return no("AdmissionPending", "Trusted");
+  if (effectiveAdmission(view) === "Pending") return no("AdmissionPending", "Trusted");
   if (peer.object.spec.suspend === true) return no("Suspended", "Suspended");
   const gates = dependsOnInvitation(of("InvitationAccepted"), of("Reachable")) ? GATES_WITH_INVITATION : GATES;
   for (const [type, reason] of gates) if (of(type)?.status === "False") return no(reason, type);

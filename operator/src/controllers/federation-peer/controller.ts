@@ -8,7 +8,7 @@ import { isKnownByAddress } from "../../documents/federation-content.ts";
 import type { FactChange } from "../../model/facts.ts";
 import { groupReportsOf, isAboutGroups } from "../../model/group-reports.ts";
 import type { Neighbourhoods } from "../../model/neighbourhoods.ts";
-import { changedPeers } from "../../model/report-index.ts";
+import { changedEntries, discoveriesById, peersById } from "../../model/report-index.ts";
 import { memberPeersOf, type ResolvedPeer, selects } from "../../model/resolved-peers.ts";
 import { peersOfNode } from "../../wiring/affected-objects.ts";
 import { watchNamed } from "../../wiring/named-objects.ts";
@@ -107,8 +107,11 @@ function peersWithChangedReports(
   neighbourhoods: Neighbourhoods,
   { node: { namespace }, now, before }: Extract<FactChange, { readonly kind: "federation" }>,
 ): readonly ObjectKey[] {
-  if (now === undefined || now.peers === before?.peers) return [];
-  const known = changedPeers(now.peers, before?.peers).flatMap((id) => neighbourhoods.sameArchive(namespace, id));
+  if (now === undefined) return [];
+  const known = [
+    ...changedEntries(peersById, now.peers, before?.peers),
+    ...changedEntries(discoveriesById, now.discoveries, before?.discoveries),
+  ].flatMap((id) => neighbourhoods.sameArchive(namespace, id));
   const isSame = JSON.stringify(now.peers?.addresses) === JSON.stringify(before?.peers?.addresses);
   const addressOnly = isSame ? [] : neighbourhoods.of(namespace).peers.filter(isKnownByAddress);
   return [...known, ...addressOnly].map(keyOfPeer);

@@ -2,6 +2,7 @@
 
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText } from "@archivestream/kube-runtime/client/objects.ts";
+import type { AdminDiscoveries } from "@archivestream/node/contract";
 import { isKnownByAddress } from "../../documents/federation-content.ts";
 import type { Documents } from "../../documents/issued-documents.ts";
 import type { NodeFacts } from "../../model/facts.ts";
@@ -57,7 +58,11 @@ function asSeenBy(nodes: readonly ArchiveNode[], peer: ResolvedPeer, twins: read
 }
 
 function discoveredNameOf({ nodeID = "" }: ResolvedPeer, reports: readonly FederationReports[]): string | undefined {
-  return reports.flatMap(({ discoveries }) => (discoveries && discoveriesById(discoveries).get(nodeID)?.name) ?? [])[0];
+  return discoveriesOf(reports, nodeID).flatMap(({ name }) => name ?? [])[0];
+}
+
+function discoveriesOf(reports: readonly FederationReports[], nodeID: string): AdminDiscoveries["discoveries"] {
+  return reports.flatMap(({ discoveries }) => (discoveries && discoveriesById(discoveries).get(nodeID)) ?? []);
 }
 
 function inviteeOf({ metadata }: ArchiveNode, { nodeID = "" }: ResolvedPeer, input: PeerViewInput): Invitee {
@@ -79,22 +84,33 @@ function atNode(node: ArchiveNode, peer: ResolvedPeer, { facts, reports, issued 
   const member = peer.nodeID === undefined ? undefined : document?.members.get(peer.nodeID);
   const finding = peer.nodeID === undefined ? ({ state: "unknown" } as const) : findingOf(reports(key), peer.nodeID);
   const block = blockAt(node, peer, document, facts(key));
-  const { nodeID = "" } = peer;
-  const reported = reportsOn(reports(key), nodeID);
-  const blockedAs = reported
-    .flatMap(({ successor = [], formerIDs = [] }) => [successor, formerIDs].flat())
-    .find((id) => id !== nodeID && document?.revoked.has(id));
   return {
     node: node.metadata.name,
     trust: trustAt(document, member, sequence),
     block,
     sequence,
     finding,
-    isRefused: blockedAs !== undefined || isBlockedAt(reports(key), nodeID),
-    blockedAs,
-    formerIDs: reported.length === 0 ? undefined : reported.flatMap(({ formerIDs = [] }) => formerIDs),
+    ...underOtherIds(peer, reports(key), document),
     hasOutage: hasPeeringOutage(node.status),
   };
+}
+
+function underOtherIds(
+  { nodeID = "", admission, object }: ResolvedPeer,
+  reports: readonly FederationReports[],
+  document: Documents["trust"] | undefined,
+): Pick<PeerAtNode, "isRefused" | "blockedAs" | "formerIDs"> {
+  const asPeer = reportsOn(reports, nodeID);
+  const reported = [...asPeer, ...discoveriesOf(reports, nodeID)];
+  const formerIDs = reported.length === 0 ? undefined : reported.flatMap((one) => one.formerIDs ?? []);
+  const blockedAmong = (ids: readonly string[]) => ids.find((id) => id !== nodeID && document?.revoked.has(id));
+  if (admission === "Pending") {
+    // Pods stop reporting a discovered archive when they block it.
+    const blockedAs = blockedAmong(formerIDs ?? object.status?.formerNodeIDs ?? []);
+    return { isRefused: document && blockedAs !== undefined, blockedAs, formerIDs };
+  }
+  const blockedAs = blockedAmong([...asPeer.flatMap(({ successor }) => successor ?? []), ...(formerIDs ?? [])]);
+  return { isRefused: blockedAs !== undefined || isBlockedAt(reports, nodeID), blockedAs, formerIDs };
 }
 
 /** A block is enforced only if no pod can still have a document without it. */
