@@ -5314,7 +5314,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Sources. As in a NetworkPolicy, none means all.
+                            description: "Sources. With an empty list, the rule is left out. Absent: All."
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5443,7 +5443,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Ports. As in a NetworkPolicy, none means all.
+                            description: "Ports. With an empty list, the rule is left out. Absent: All."
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5481,7 +5481,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Destinations. As in a NetworkPolicy, none means all.
+                            description: "Destinations. With an empty list, the rule is left out. Absent: All."
                             items:
                               type: object
                               description: As in a NetworkPolicy.
@@ -5610,7 +5610,7 @@ spec:
                             type: array
                             maxItems: 16
                             x-kubernetes-list-type: atomic
-                            description: Ports. As in a NetworkPolicy, none means all.
+                            description: "Ports. With an empty list, the rule is left out. Absent: All."
                             items:
                               type: object
                               description: As in a NetworkPolicy.

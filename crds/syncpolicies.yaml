@@ -471,7 +471,7 @@ spec:
                   type: array
                   maxItems: 16
                   x-kubernetes-list-type: atomic
-                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. An empty list sets no limit. Absent: Always."
+                  description: "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. With an empty list, the policy is not accepted. Absent: Always."
                   items:
                     type: object
                     required:

@@ -36,8 +36,12 @@ const policyPort = object(
   },
 );
 
-const peersOf = (description: string) => atomicList({ description }, policyPeer, { maxItems: 16 });
-const portsOf = (description: string) => atomicList({ description }, policyPort, { maxItems: 16 });
+const listDocs = (items: string) => ({
+  description: `${items} With an empty list, the rule is left out.`,
+  absent: "All.",
+});
+const peersOf = (description: string) => atomicList(listDocs(description), policyPeer, { maxItems: 16 });
+const portsOf = (description: string) => atomicList(listDocs(description), policyPort, { maxItems: 16 });
 
 export const networkPolicy = object(
   {
@@ -53,8 +57,8 @@ export const networkPolicy = object(
           { description: "One rule." },
           {
             optional: {
-              from: peersOf("Sources. As in a NetworkPolicy, none means all."),
-              ports: portsOf("Ports. As in a NetworkPolicy, none means all."),
+              from: peersOf("Sources."),
+              ports: portsOf("Ports."),
             },
           },
         ),
@@ -66,8 +70,8 @@ export const networkPolicy = object(
           { description: "One rule." },
           {
             optional: {
-              to: peersOf("Destinations. As in a NetworkPolicy, none means all."),
-              ports: portsOf("Ports. As in a NetworkPolicy, none means all."),
+              to: peersOf("Destinations."),
+              ports: portsOf("Ports."),
             },
           },
         ),

@@ -8,7 +8,7 @@ import { bandwidth, windowList } from "../schema/windows.ts";
 export const windows = windowList(
   {
     description:
-      "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. An empty list sets no limit.",
+      "When transfers may begin, in `timeZone`. A transfer that is still running when the window closes continues at `limits.bandwidth` or, if that is not set, at the lowest `bandwidth` of the windows. With an empty list, the policy is not accepted.",
     absent: "Always.",
   },
   bandwidth("policy-window-bandwidth-whole", "windows[].bandwidth", {

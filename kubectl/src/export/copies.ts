@@ -73,7 +73,11 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
     interval: durationOf(intervalSeconds),
     jitter: durationOf(jitterSeconds),
     mode: dryRun === true ? "DryRun" : undefined,
-    windows: windows?.map(({ maxBytesPerSecond: speed, ...window }) => ({ ...window, bandwidth: quantityOf(speed) })),
+    // An archive's own policy with an empty list transfers at any time. A SyncPolicy with one is not accepted.
+    windows: setOf(windows)?.map(({ maxBytesPerSecond: speed, ...window }) => ({
+      ...window,
+      bandwidth: quantityOf(speed),
+    })),
     limits: unlessEmpty({
       bandwidth: quantityOf(maxBytesPerSecond),
       dailyQuota: quantityOf(maxBytesPerDay),

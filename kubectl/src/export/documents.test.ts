@@ -310,3 +310,9 @@ test("a long list of sites does not make its collection too large to apply", () 
   expect(JSON.stringify(objects[0]).length).toBeLessThan(256 * 1024);
   expect(leftOut).toContain("the list of sites is too long");
 });
+
+test("a policy with an empty list of windows, which restricts nothing, becomes a SyncPolicy without one", () => {
+  const { objects } = exported([setting("policies", "pull", { name: "pull", intervalSeconds: 300, windows: [] })]);
+  expect(objects).toHaveLength(1);
+  expect(objects[0]?.spec).not.toHaveProperty("windows");
+});

@@ -63,3 +63,10 @@ test.each<[string, boolean, Pick<FederationPeer, "spec" | "status">]>([
   const { policies } = documentOf({ peerIDs: [NAMED.toUpperCase()] }, peer);
   expect(policies.map(({ peers }) => peers)).toEqual(isSelected ? [[peer.spec.nodeID]] : []);
 });
+
+test("a policy with an empty list of windows is refused, and reaches no pod", () => {
+  const spec = { interval: "1h", peerSelector: {} };
+  expect(documentOf(spec).policies).toHaveLength(1);
+  expect(documentOf({ ...spec, windows: [] }).policies).toEqual([]);
+  expect(refusalOf({ ...spec, windows: [] })?.message).toContain("spec.windows is empty");
+});

@@ -208,6 +208,12 @@ function refusal(spec: SyncPolicy["spec"], timing: PolicyTiming | undefined): Re
       reason: "InvalidSpec",
       message: "spec.collections.include is empty, so it selects nothing; name collections, or remove it to select all",
     };
+  if (spec.windows?.length === 0)
+    return {
+      reason: "InvalidSpec",
+      message:
+        "spec.windows is empty, so no transfer may ever begin; add a window, or remove it to transfer at any time",
+    };
   if (isNothingLeft(spec.collections))
     return {
       reason: "InvalidSpec",

@@ -9,6 +9,7 @@ import { browserPodSelector, type Child, childMetadata, podSelector } from "../.
 import type { EffectiveNode, OperatorSettings } from "../effective.ts";
 import { allowedServers } from "./allow-in-browser.ts";
 import { hasBrowser } from "./browser.ts";
+import { extraRules } from "./extra-rules.ts";
 import { enabledOpenSearch } from "./node-config.ts";
 import { openPorts } from "./ports.ts";
 import { MESH_EGRESS, meshIngress } from "./service-mesh.ts";
@@ -25,7 +26,6 @@ export function networkPolicy(
   settings: OperatorSettings,
   called: readonly CalledServer[] = [],
 ): Child {
-  const policy = node.spec.networkPolicy;
   const servers = [...called, ...namedServers(node), ...mailServers(node), ...allowedServers(node.spec)];
   return {
     apiVersion: "networking.k8s.io/v1",
@@ -38,7 +38,7 @@ export function networkPolicy(
         { ports: openPorts(node, OPEN_PORTS).map(({ port }) => tcp(port)) },
         { ports: [tcp(PORTS.admin)], from: [operatorPods(settings)] },
         ...meshIngress(node, operatorPods(settings)),
-        ...(policy?.extraIngress ?? []),
+        ...extraRules(node.spec, "extraIngress"),
       ],
       egress: [
         { ports: DNS.flatMap((port) => [{ protocol: "UDP", port }, tcp(port)]) },
@@ -47,7 +47,7 @@ export function networkPolicy(
         ...browserPods(node),
         ...crawledNetworks(node),
         ...MESH_EGRESS,
-        ...(policy?.extraEgress ?? []),
+        ...extraRules(node.spec, "extraEgress"),
       ],
     },
   };

@@ -11,6 +11,7 @@ import { hasBackups } from "../destinations.ts";
 import { type EffectiveNode, storageProblem } from "../effective.ts";
 import type { ObservedState } from "../observed.ts";
 import { bucketFailoverObstacle } from "../promotion/bucket-failover.ts";
+import { ignoredRules } from "../resources/extra-rules.ts";
 import { timeoutsRefusal } from "../resources/route-timeouts.ts";
 import { hasTlsRoute, isRouted } from "../resources/routes.ts";
 import { scheduleProblem } from "../schedules.ts";
@@ -126,6 +127,7 @@ export function adjustedValues({ spec }: Pick<EffectiveNode, "spec">): readonly 
     ...ignoredRotation(spec),
     ...ignoredBackup(spec),
     ...ignoredMaxUnavailable(spec),
+    ...ignoredRules(spec),
     ...reservedMetadata(spec),
   ];
 }
