@@ -308,9 +308,9 @@ test("the results of spec.crawl are in the status of the archive, and in its Eve
 
 test("sync waits for the run that it has requested, and says why there is none", async () => {
   const objects = federationObjects(world);
-  const peer = "cd".repeat(32);
+  const peer = "12".repeat(32);
   await objects.peer("source", { nodeID: peer, endpoints: [{ name: "main", url: "https://source.example" }] });
-  await objects.policy("nightly", { nodeName: "library", peerSelector: {}, schedule: "@daily" });
+  await objects.policy("nightly", { nodeName: "library", peerIDs: [peer], schedule: "@daily" });
   const report = (runsOf: (uid: string, request: string) => Pick<AdminPolicies, "runs">) =>
     standIn.reports.set(ADMIN_PATHS.policies, ({ policies }: FederationDocument) => {
       const { uid = "", request = "" } = policies.find(({ name }) => name === "nightly") ?? {};

@@ -216,7 +216,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
 
 const NO_PEERS = { peers: [], addresses: [] };
 const NO_DISCOVERIES = { discoveries: [], overBudget: false };
-const NO_POLICIES = { policies: [] };
+const NO_POLICIES = { policies: [], runs: [] };
 
 interface ListenerParts extends Pick<PublicAppOptions, "tunnels" | "peerReads" | "ledger"> {
   readonly primary: PrimaryForwarding;

@@ -108,6 +108,7 @@ export interface Puller {
   readonly registry: Registry;
   /** Restarts the component on the same folder. */
   readonly again: () => Promise<Puller>;
+  readonly setPolicies: (...policies: PolicyEntry[]) => void;
 }
 
 export interface PullerOptions extends ArchiveOptions {
@@ -155,7 +156,8 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
   const registry = new Registry();
   const { nodeId = SELF, checksEveryMs } = options;
   const logger = createLogger("error", "test");
-  const document: FederationDocument = {
+  const listeners: (() => void)[] = [];
+  let document: FederationDocument = {
     sequence: 1,
     issuedAt: "2026-01-02T03:04:05Z",
     node: "b",
@@ -171,7 +173,10 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     archive: held.archive.services,
     calls,
     federation: () => document,
-    onSettingsChange: (listener) => void held.archive.services.settings.onChange("collections", listener),
+    onSettingsChange: (listener) => {
+      listeners.push(listener);
+      held.archive.services.settings.onChange("collections", listener);
+    },
     metrics: createSyncMetrics(registry),
     logger,
     evidence: options.evidence ?? noEvidence,
@@ -203,7 +208,11 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     await stop();
     return onFolder(options, held);
   };
-  return { sync, calls, archive: held.archive, config: held.config, dir: held.dir, registry, again };
+  const setPolicies = (...policies: PolicyEntry[]) => {
+    document = { ...document, policies };
+    for (const listener of listeners) listener();
+  };
+  return { sync, calls, archive: held.archive, config: held.config, dir: held.dir, registry, again, setPolicies };
 }
 
 /** Serves a syncing archive to peers. @returns its address, and how many bytes peers read from it */

@@ -164,6 +164,8 @@ export type Shortage = (typeof SHORTAGES)[number];
 export const shortageIn = (reason: unknown): Shortage | undefined => SHORTAGES.find((one) => one === reason);
 /** Whether the policy itself puts off the transfer. */
 export const isDeferral = (reason: string): boolean => reason === "window-closed" || reason === "quota";
+/** Why a requested run cannot tell whether files are left: the peer has only the original protocol. */
+export const NO_LIST = "no-list";
 export const MissingReasonSchema = Type.Unsafe<MissingReason>({
   type: "string",
   enum: Object.keys(MISSING_REASONS),
@@ -236,7 +238,7 @@ const PolicyRunsSchema = Type.Object({
   requested: Type.Optional(
     Type.Object({
       request: Type.String({ maxLength: 128 }),
-      /** The peers at which it left files to copy, each with its most severe reason. Deferred ones come last. */
+      /** The peers at which it left files to copy, each with its most severe reason or `NO_LIST`. Deferred ones come last. */
       failures: Type.Array(
         Type.Object({
           peer: NodeIdSchema,
@@ -270,7 +272,7 @@ export const AdminPoliciesSchema = Type.Object({
   dryRuns: Type.Optional(Type.Array(DryRunSchema, { maxItems: 256 })),
   /** Policies of peers that the restrictions of this node's collections stop; absent if there are none. */
   stoppedPeers: Type.Optional(Type.Array(StoppedPeerSchema, { maxItems: 256 })),
-  /** Absent in older releases, and on read replicas. */
+  /** Absent in older releases. */
   runs: Type.Optional(Type.Array(PolicyRunsSchema, { maxItems: RUNS_LIMITS.policies })),
 });
 export type AdminPolicies = Static<typeof AdminPoliciesSchema>;

@@ -8,6 +8,7 @@ import {
   type DryRun,
   MISSING_REASONS,
   type MissingReason,
+  type NO_LIST,
   type SyncTarget,
 } from "../../contract/reports/federation-reports.ts";
 import type { PlannedTarget } from "./policies/plan.ts";
@@ -25,8 +26,10 @@ export interface ReportedTarget {
   /**
    * `undefined` if there is nothing to report: the policy covers the collections that both sides have, and the peer
    * lacks this one.
+   *
+   * @param scope - `wanted` ignores the files that the filters of the policy skip
    */
-  readonly report: () => SyncTarget | undefined;
+  readonly report: (scope?: "wanted") => SyncTarget | undefined;
   readonly missing: (limit: number) => Promise<readonly { readonly hash: string; readonly reason: MissingReason }[]>;
   /** Bytes still to download, excluding the parts already downloaded. */
   readonly missingBytes: () => Promise<number>;
@@ -37,8 +40,10 @@ export interface ReportedTarget {
   readonly mayBeRestricted?: boolean;
   /** When a run last left nothing to copy, epoch milliseconds; `undefined` if none has since the target started. */
   readonly succeededMs?: number | undefined;
-  /** How the first run of the target ended; `undefined` until then. */
-  readonly firstOutcome?: "complete" | MissingReason | undefined;
+  /** How the first run after the latest request ended; `undefined` until then. */
+  readonly firstOutcome?: "complete" | typeof NO_LIST | MissingReason | undefined;
+  /** Whether the present attempt has stored a file. */
+  readonly hasStored?: boolean;
 }
 
 /**
@@ -51,6 +56,7 @@ export function notStarted(planned: PlannedTarget, reason?: MissingReason): Repo
   return {
     planned,
     isKnown: false,
+    firstOutcome: reason,
     counts: { held: 0, missing: new Map(), total: 0 },
     report: () =>
       reason === undefined ? { peer, collection, state: "Pending" } : { peer, collection, state: "Failed", reason },

@@ -1,6 +1,6 @@
 /** The state of the run that a user has requested by annotation. Pure. */
 import { archiveNamed, type SyncPolicyStatus } from "@archivestream/crds";
-import { isDeferral, shortId } from "@archivestream/node/contract";
+import { isDeferral, NO_LIST, shortId } from "@archivestream/node/contract";
 import { listed } from "../../model/copy-conditions.ts";
 import { isDryRun, pulls, requestOf } from "../../model/resolved-policies.ts";
 import { reasonText } from "./peers.ts";
@@ -33,7 +33,20 @@ function refusalOf({ policy }: PolicyView, nodes: readonly PolicyAtNode[]): stri
   return nodes.length === 0 ? "no matched node has a matched peer; see the Ready condition" : undefined;
 }
 
-function outcomeOf(request: string, { peerNames }: PolicyView, nodes: readonly PolicyAtNode[]): Outcome {
+/** The parts of the policy for which no node has a target. */
+function partsLeftOut(view: PolicyView, nodes: readonly PolicyAtNode[]): readonly string[] {
+  const { unknownCollections, unknownPeers = [], idlePeers = [] } = view;
+  return [
+    ...unknownCollections.map((name) => `no matched ArchiveNode has collection ${name}`),
+    ...nodes.flatMap(({ node, namedMirrors = [] }) =>
+      namedMirrors.map((name) => `${name} is a mirror at ${archiveNamed(node)}, into which no policy copies`),
+    ),
+    ...unknownPeers.map((id) => `no FederationPeer has node id ${id}`),
+    ...idlePeers.map((name) => `FederationPeer ${name} is suspended, or no matched node may copy from it`),
+  ];
+}
+
+function outcomeOf(request: string, view: PolicyView, nodes: readonly PolicyAtNode[]): Outcome {
   const open = nodes.filter(({ history }) => history?.requested?.request !== request);
   const awaited = open.filter(({ obstacle }) => obstacle === undefined);
   if (awaited.length > 0) {
@@ -45,11 +58,17 @@ function outcomeOf(request: string, { peerNames }: PolicyView, nodes: readonly P
     .flatMap(({ node, history }) => history?.requested?.failures.map((failure) => ({ ...failure, node })) ?? []);
   const textsOf = (some: typeof failures) =>
     some.map(({ node, peer, collection, reason }) => {
-      const source = `${collection} of ${peerNames?.get(peer) ?? shortId(peer)}`;
-      return `${archiveNamed(node)} has not copied all of ${source} (${reasonText(reason)})`;
+      const name = view.peerNames?.get(peer) ?? shortId(peer);
+      if (reason === NO_LIST)
+        return `${name} has no list of its files, so ${archiveNamed(node)} copies only those that it announces`;
+      return `${archiveNamed(node)} has not copied all of ${collection} of ${name} (${reasonText(reason)})`;
     });
-  const failed = textsOf(failures.filter(({ reason }) => !isDeferral(reason)));
-  const skipped = open.map(({ node, obstacle }) => `${archiveNamed(node)} ${obstacle}`);
+  const failed = textsOf(failures.filter(({ reason }) => !isDeferral(reason) && reason !== NO_LIST));
+  const skipped = [
+    ...open.map(({ node, obstacle }) => `${archiveNamed(node)} ${obstacle}`),
+    ...partsLeftOut(view, nodes),
+    ...textsOf(failures.filter(({ reason }) => reason === NO_LIST)),
+  ];
   if (failed.length > 0) return { result: "Failed", message: listed([...failed, ...skipped], "; ") };
   if (skipped.length > 0) return { result: "Refused", message: listed(skipped, "; ") };
   if (failures.length > 0) return { result: "Deferred", message: listed(textsOf(failures), "; ") };

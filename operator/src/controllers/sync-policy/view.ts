@@ -23,6 +23,7 @@ import {
   pairsOf,
   policiesOf,
   type ResolvedPolicy,
+  requestOf,
   selectsNode,
   selectsPeer,
   unknownPeerIds,
@@ -51,6 +52,8 @@ export interface PolicyAtNode {
   readonly history?: PolicyRuns | undefined;
   /** Why it will not report a requested run, with the remedy. */
   readonly obstacle?: string | undefined;
+  /** Collections that the policy names, but that are mirrors here. */
+  readonly namedMirrors?: readonly string[];
   /** What its pods would copy in a dry run; undefined until one has reported. */
   readonly dryRun: DryRun | undefined;
   /** Of the collections that the policy fills; undefined until a pod has reported. */
@@ -76,6 +79,8 @@ export interface PolicyView {
   readonly unknownPeers?: readonly string[];
   /** Former ids that the policy names and several archives claim, with the names of their FederationPeers. */
   readonly contestedPeers?: ReadonlyMap<string, readonly string[]>;
+  /** Names of selected FederationPeers from which nothing is copied, although the policy seems to cover them. */
+  readonly idlePeers?: readonly string[];
   /** Node id of the owner of a mirror. */
   readonly owner?: string | undefined;
   /** Names of FederationPeers, by node id. */
@@ -107,11 +112,28 @@ export function policyViewOf(object: SyncPolicy, input: PolicyViewInput): Policy
     matchedPeers: peers.filter((peer) => selectsPeer(policy, peer)).length,
     unknownPeers: unknownPeerIds(policy, peers),
     contestedPeers: contestedPeerIds(policy, peers),
+    idlePeers: idlePeers(policy, matched, peers),
     owner: ownerOf(policy, peers),
     peerNames: new Map(peers.map(({ nodeID, name }) => [nodeID, name])),
     unknownCollections: unknownCollections(policy, matched, input),
     conflicts: conflictsOf(policy, matched, input.neighbourhood),
   };
+}
+
+/** Those that are suspended, and those that are named by id but are a source of no node. */
+function idlePeers(
+  policy: ResolvedPolicy,
+  nodes: readonly ArchiveNode[],
+  peers: Neighbourhood["peers"],
+): readonly string[] {
+  if (requestOf(policy.object) === undefined) return [];
+  const paired = new Set(nodes.flatMap((node) => pairsOf(policy, node, peers)));
+  const covered = new Set([...[...paired].map(({ nodeID }) => nodeID), ...nodes.map(({ status }) => status?.nodeID)]);
+  const named = policy.peerIDs === undefined ? [] : peers.filter((peer) => selectsPeer(policy, peer));
+  return [
+    ...[...paired].filter(({ object }) => object.spec.suspend === true),
+    ...named.filter(({ nodeID }) => !covered.has(nodeID)),
+  ].map(({ name }) => name);
 }
 
 /**
@@ -160,6 +182,7 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
     hasReport: reports.some(({ policies }) => policies !== undefined),
     history: reports.flatMap(({ policies }) => policies?.runs ?? []).find((one) => one.policy === id),
     obstacle: obstacleAt(node, reports),
+    namedMirrors: reported.flatMap(({ mirrors = [] }) => mirrors),
     pairs: pairs.length,
     hasSuspendedPeer: pairs.some(({ object }) => object.spec.suspend === true),
     sequence: document?.members.get(policy.uid)?.sequence,
@@ -178,6 +201,8 @@ function atNode(node: ArchiveNode, policy: ResolvedPolicy, input: PolicyViewInpu
 function obstacleAt({ spec }: ArchiveNode, reports: readonly FederationReports[]): string | undefined {
   if (spec.replicas === 0) return "is hibernated; raise its spec.replicas";
   if (spec.suspend === true) return "is suspended; set its spec.suspend to false";
+  if (spec.capabilities?.length && !spec.capabilities.includes("store"))
+    return "copies no files; add store to its spec.capabilities";
   const pages = reports.flatMap(({ policies }) => policies ?? []);
   const isOlder = pages.length > 0 && pages.every(({ runs }) => runs === undefined);
   return isOlder ? "runs an earlier release, which reports no requested runs; upgrade it" : undefined;

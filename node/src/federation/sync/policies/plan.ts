@@ -123,8 +123,9 @@ export function targetVersions(targets: readonly PlannedTarget[], input: PlanInp
   );
 }
 
-/** Identifies how a policy copies, regardless of which peers and collections it selects. */
-export function policyVersion({ peers: _peers, include: _include, exclude: _exclude, ...rest }: PolicyEntry): string {
+/** Identifies how a policy copies, regardless of which peers and collections it selects, and of requested runs. */
+export function policyVersion(policy: PolicyEntry): string {
+  const { peers: _peers, include: _include, exclude: _exclude, request: _request, ...rest } = policy;
   return JSON.stringify(rest);
 }
 

@@ -161,6 +161,7 @@ export class Puller implements PolicyRunner {
     const limited = [...policies, ...planned.filter(({ mirror }) => mirror).map(({ policy }) => policy)];
     await this.#limits.keepOnly(new Map(limited.map((policy) => [policy.name, policyVersion(policy)])));
     this.#policies = policies;
+    for (const one of planned) this.find(one.peer, one.collection)?.followRequest(one);
     this.#report(planned);
     // A node that has never had a policy or a mirror needs neither the store's thread nor its file.
     this.#usesStore ||= limited.length > 0;

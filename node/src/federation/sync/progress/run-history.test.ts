@@ -13,7 +13,11 @@ const HOURLY = { name: "copies", intervalSeconds: 3_600 };
 const OFFLINE = { state: "Failed", reason: "holder-offline" } as const;
 const SYNCED = { state: "Synced" } as const;
 
-type Seen = Pick<SyncTarget, "state" | "reason"> & { readonly succeededMs?: number; readonly peer?: string };
+type Seen = Pick<SyncTarget, "state" | "reason"> & {
+  readonly succeededMs?: number;
+  readonly peer?: string;
+  readonly hasStored?: boolean;
+};
 
 /** A node that has just started. `at` reports at a time, with one target for each further argument. */
 async function started(folder: string, policy: PolicyEntry = HOURLY) {
@@ -22,10 +26,11 @@ async function started(folder: string, policy: PolicyEntry = HOURLY) {
     file: join(folder, "runs.json"),
     policies: () => [policy],
     targets: () =>
-      seen.map(({ succeededMs, peer = PEER, ...state }, index) => ({
+      seen.map(({ succeededMs, hasStored = false, peer = PEER, ...state }, index) => ({
         planned: { policy, peer, collection: `c${index}`, isNamed: true },
         report: () => ({ peer, collection: `c${index}`, ...state }),
         succeededMs,
+        hasStored,
       })),
     nowMs: () => nowMs,
     logger: { warn: () => {} },
@@ -91,4 +96,33 @@ test("of many peers, the report has those with a problem", async () => {
   node.at(0, ...healthy, OFFLINE);
   expect(node.at(5 * MINUTE, ...healthy, OFFLINE)).toMatchObject({ peer: PEER, problem: "Failing" });
   expect(node.history.report()[0]?.peersOmitted).toBe(68);
+});
+
+test("a failure lasts through retries, until a file is stored", async () => {
+  await using folder = await tempDir("runs");
+  await using node = await started(folder.path);
+  const retry = { state: "Syncing", reason: "transferring" } as const;
+  const seen: Seen[] = [
+    OFFLINE,
+    { state: "Incomplete", reason: "queued" },
+    retry,
+    OFFLINE,
+    { ...retry, hasStored: true },
+  ];
+  const problems = seen.map((one, index) => node.at(index * 5 * MINUTE, one)?.problem);
+  expect(problems).toEqual([undefined, "Failing", "Failing", "Failing", undefined]);
+});
+
+test.each(["resumed", "shortened"])("missed runs count from when a schedule was %s", async (change) => {
+  await using folder = await tempDir("runs");
+  await using first = await started(
+    folder.path,
+    change === "resumed" ? HOURLY : { name: "copies", schedule: "0 0 1 1 *" },
+  );
+  first.at(0, { ...SYNCED, succeededMs: 0 });
+  if (change === "resumed") first.at(HOUR);
+  await first.history.save();
+  await using second = await started(folder.path);
+  const problems = [50, 51, 53, 54].map((hours) => second.at(hours * HOUR, { state: "Pending" })?.problem);
+  expect(problems).toEqual([undefined, undefined, undefined, "Stale"]);
 });

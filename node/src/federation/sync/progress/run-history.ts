@@ -10,6 +10,7 @@ import { DAY_MS } from "../../../contract/time-units.ts";
 import { readIfExists, writeDurably } from "../../../platform/files/durable-file.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import type { PlannedTarget } from "../policies/plan.ts";
+import { scheduleOf } from "../target/run-clock.ts";
 import {
   deferralsLast,
   peerRunsOf,
@@ -19,6 +20,7 @@ import {
   staleFromMs,
   withAnswer,
   withFailure,
+  withSchedule,
   withSuccess,
 } from "./run-record.ts";
 
@@ -45,6 +47,8 @@ interface Pair {
 const REFRESH_MS = 10 * 60_000;
 /** How long the last success of a suspended or removed policy is kept. */
 const REMEMBER_MS = 90 * DAY_MS;
+/** So long after the start, a policy or mirror without targets may just not be planned yet. */
+const STARTING_MS = 60_000;
 const FileSchema = Type.Record(Type.String(), RunRecordSchema);
 
 const idOf = ({ uid, name }: PolicyEntry): string => uid ?? name;
@@ -57,6 +61,7 @@ export class RunHistory {
   /** Results of `staleFromMs`, which is slow for cron expressions. */
   readonly #staleFrom = new WeakMap<object, { readonly sinceMs: number; readonly atMs: number }>();
   #shown: { readonly runs: readonly PolicyRuns[]; readonly outline: string; readonly atMs: number } | undefined;
+  #loadedMs = 0;
   #text = "{}";
   #saved: Promise<void> = Promise.resolve();
 
@@ -66,6 +71,7 @@ export class RunHistory {
 
   /** Reads the file. An unreadable one is ignored. */
   async load(): Promise<void> {
+    this.#loadedMs = this.#parts.nowMs();
     const stored: unknown = await readIfExists(this.#parts.file)
       .then((text) => JSON.parse(text?.toString() ?? "{}") as unknown)
       .catch(() => undefined);
@@ -106,15 +112,20 @@ export class RunHistory {
     // The holders of a mirror need not trust each other, so only its owner has to respond.
     const targets = this.#parts.targets().filter(({ planned }) => planned.mirror?.isOwner !== false);
     const groups = Map.groupBy(targets, ({ planned }) => keyOf(planned));
-    for (const [key, { sinceMs }] of this.#records)
-      if (!groups.has(key) && nowMs - sinceMs > REMEMBER_MS) this.#records.delete(key);
+    for (const [key, record] of this.#records) {
+      if (groups.has(key) || nowMs - this.#loadedMs < STARTING_MS) continue;
+      if (nowMs - record.sinceMs > REMEMBER_MS) this.#records.delete(key);
+      else this.#records.set(key, withSchedule(record, undefined, nowMs));
+    }
     return [...groups].flatMap(([key, group]) => {
       const planned = group[0]?.planned;
       if (planned === undefined) return [];
-      const reports = group.flatMap((target) => target.report() ?? []);
-      const latest = withSuccess(this.#records.get(key) ?? { sinceMs: nowMs, hasSucceeded: false }, group);
-      const time = { nowMs, isOverdue: nowMs > this.#staleFromMs(planned, latest.sinceMs) };
-      const record = withAnswer(withFailure(latest, reports, time), group, planned.policy.request);
+      const schedule = JSON.stringify(scheduleOf(planned.policy));
+      const known = this.#records.get(key) ?? { sinceMs: nowMs, hasSucceeded: false, schedule };
+      const latest = withSuccess(withSchedule(known, schedule, nowMs), group);
+      const staleMs = this.#staleFromMs(planned, Math.max(latest.sinceMs, latest.scheduledMs ?? 0));
+      const time = { nowMs, isOverdue: nowMs > staleMs };
+      const record = withAnswer(withFailure(latest, group, time), group, planned.policy.request);
       this.#records.set(key, record);
       const runs = peerRunsOf(planned.peer, record, time);
       return {
@@ -122,7 +133,7 @@ export class RunHistory {
         isMirror: planned.mirror !== undefined,
         runs,
         answer: record.answer,
-        isShown: reports.length > 0,
+        isShown: group.some((target) => target.report() !== undefined),
       };
     });
   }

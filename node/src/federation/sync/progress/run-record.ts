@@ -4,6 +4,7 @@ import type { PolicyEntry } from "../../../contract/documents/documents.ts";
 import {
   isDeferral,
   type MissingReason,
+  NO_LIST,
   type PeerRuns,
   type SyncTarget,
 } from "../../../contract/reports/federation-reports.ts";
@@ -16,6 +17,10 @@ export const RunRecordSchema = Type.Object({
   /** The last success, or when the policy first applied to the peer. */
   sinceMs: Type.Number(),
   hasSucceeded: Type.Boolean(),
+  /** Identifies the schedule. Absent while the policy does not apply to the peer. */
+  schedule: Type.Optional(Type.String()),
+  /** When the schedule was last resumed or changed. No run before that was missed. */
+  scheduledMs: Type.Optional(Type.Number()),
   /** Present while runs fail, or are overdue without a reason. */
   behind: Type.Optional(Type.Object({ sinceMs: Type.Number(), reason: Type.Optional(Type.String()) })),
   /** The result of the last requested run. */
@@ -28,7 +33,7 @@ export const RunRecordSchema = Type.Object({
 });
 export type RunRecord = Static<typeof RunRecordSchema>;
 
-export type RecordedTarget = Pick<ReportedTarget, "report" | "succeededMs" | "firstOutcome">;
+export type RecordedTarget = Pick<ReportedTarget, "report" | "succeededMs" | "firstOutcome" | "hasStored">;
 
 /** Shorter failures are ordinary, as when a peer restarts. */
 const FAILING_MS = 5 * 60_000;
@@ -43,6 +48,13 @@ const AS_PLANNED: ReadonlySet<MissingReason> = new Set([
   "verifying",
 ]);
 
+/** @param schedule - undefined if the policy does not apply to the peer */
+export function withSchedule(record: RunRecord, schedule: string | undefined, nowMs: number): RunRecord {
+  if (schedule === record.schedule) return record;
+  const { behind: _behind, schedule: _schedule, ...rest } = record;
+  return schedule === undefined ? rest : { ...rest, schedule, scheduledMs: nowMs };
+}
+
 /** The record with the latest success. A policy has succeeded at a peer when all its collections have. */
 export function withSuccess(record: RunRecord, targets: readonly RecordedTarget[]): RunRecord {
   const times = targets.filter((target) => target.report() !== undefined).map(({ succeededMs }) => succeededMs);
@@ -51,7 +63,7 @@ export function withSuccess(record: RunRecord, targets: readonly RecordedTarget[
   return { ...record, sinceMs: Math.min(...known), hasSucceeded: true };
 }
 
-/** The record with the result of the requested run, once that has ended. The targets have started with this request. */
+/** The record with the result of the requested run, once that has ended. The targets know this request. */
 export function withAnswer(
   record: RunRecord,
   targets: readonly RecordedTarget[],
@@ -60,23 +72,18 @@ export function withAnswer(
   if (request === undefined || request === record.answer?.request) return record;
   const failures = [];
   for (const target of targets) {
-    const report = target.report();
-    if (report === undefined) continue;
-    const outcome = target.firstOutcome ?? failureToStart(report);
-    if (outcome === undefined) return record;
-    if (outcome !== "complete") failures.push({ collection: report.collection, reason: outcome });
+    const reason = target.firstOutcome;
+    if (reason === undefined) return record;
+    const collection = target.report()?.collection;
+    if (collection !== undefined && reason !== "complete") failures.push({ collection, reason });
   }
   const [failure] = failures.sort(deferralsLast);
   return { ...record, answer: { request, ...(failure && { failure }) } };
 }
 
-/** A target that cannot run at all has no first run. */
-function failureToStart({ state, reason }: SyncTarget): MissingReason | undefined {
-  return state === "Failed" ? reason : undefined;
-}
-
 export function deferralsLast(a: { readonly reason: string }, b: { readonly reason: string }): number {
-  return Number(isDeferral(a.reason)) - Number(isDeferral(b.reason));
+  const rank = (reason: string) => (isDeferral(reason) ? 2 : Number(reason === NO_LIST));
+  return rank(a.reason) - rank(b.reason);
 }
 
 /** When the second run after `sinceMs` has begun at the latest. */
@@ -88,16 +95,22 @@ export function staleFromMs(policy: PolicyEntry, sinceMs: number): number {
 
 export function withFailure(
   { behind, ...record }: RunRecord,
-  reports: readonly SyncTarget[],
+  targets: readonly RecordedTarget[],
   { nowMs, isOverdue }: { readonly nowMs: number; readonly isOverdue: boolean },
 ): RunRecord {
   const sinceMs = Math.min(behind?.sinceMs ?? nowMs, nowMs);
+  const reports = targets.flatMap((target) => target.report("wanted") ?? []);
   const failed = reports.toSorted(bySeverity).find(isFailure);
   if (failed !== undefined) return { ...record, behind: { sinceMs, reason: failed.reason ?? "failed" } };
-  // A restart is no recovery.
-  if (behind !== undefined && reports.some(({ state }) => state === "Pending")) return { ...record, behind };
+  if (behind !== undefined && targets.some(isUndecided)) return { ...record, behind };
   const isWaiting = reports.some(({ state }) => state === "Syncing" || state === "Incomplete");
   return isOverdue && !isWaiting && reports.length > 0 ? { ...record, behind: { sinceMs } } : record;
+}
+
+/** Neither a restart nor a retry is a recovery, until it stores a file or succeeds. */
+function isUndecided(target: RecordedTarget): boolean {
+  const { state, reason } = target.report("wanted") ?? {};
+  return state === "Pending" || ((state === "Syncing" || reason === "queued") && target.hasStored !== true);
 }
 
 function isFailure({ state, reason }: SyncTarget): boolean {

@@ -8,6 +8,7 @@ import { messageOf } from "../../../contract/coded-error.ts";
 import { isWider } from "../../../contract/collections/collection-rules.ts";
 import {
   type MissingReason,
+  NO_LIST,
   type Shortage,
   type SyncTarget,
   shortageIn,
@@ -113,7 +114,8 @@ interface ActiveFile {
 }
 
 export class Target implements ReportedTarget {
-  readonly planned: PlannedTarget;
+  /** Only its request changes. */
+  planned: PlannedTarget;
   readonly throttle: Pick<Throttle, "pass"> | undefined;
   readonly #deps: TargetDeps;
   readonly #local: LocalCollection;
@@ -129,6 +131,9 @@ export class Target implements ReportedTarget {
   #isRunOpen = false;
   #succeededMs: number | undefined;
   #firstOutcome: ReportedTarget["firstOutcome"];
+  /** From a request until its run begins. */
+  #isRequested: boolean;
+  #hasStored = false;
   #listFailed = false;
   /** True if the peer lists the collection or has not been asked yet. */
   #isOffered = true;
@@ -176,8 +181,7 @@ export class Target implements ReportedTarget {
     this.#shortage = new ShortageWait(deps.nowMs);
     this.#clock = new RunClock(policy, deps);
     if (planned.mirror?.dividedAmong !== undefined) this.#clock.retryIn(SETTLE_MS);
-    // A request is part of the policy, so each new one restarts its targets.
-    if (this.#clock.everRuns && deps.isRequested(planned)) this.#clock.retryIn(0);
+    this.#isRequested = deps.isRequested(planned);
     // Permanent until the document changes.
     if (!this.#clock.everRuns) {
       this.#blocked = "bad-schedule";
@@ -233,14 +237,15 @@ export class Target implements ReportedTarget {
    */
   async run(signal: AbortSignal): Promise<void> {
     await this.#files.begin({ maxBytes: this.maxBytes, onlySound: this.planned.policy.onlySound === true });
-    if (this.#deps.isRequested(this.planned)) await this.#files.limitWaits(this.#deps.nowMs());
     this.#halted = undefined;
     this.#recordVersion = undefined;
     while (!signal.aborted) {
       this.#woken = Promise.withResolvers();
+      this.#hasStored = false;
       await this.#countDamage(signal);
       await this.#followRecord();
       await this.#followQuota();
+      await this.#beginRequested();
       if (this.#clock.isDue) await this.#checkPeer(signal);
       else if (this.#hasFeed === undefined && this.#files.missing > 0) await this.#recheckAccess(signal);
       await this.#reviewStandingBy();
@@ -252,18 +257,39 @@ export class Target implements ReportedTarget {
     }
   }
 
+  /** Transfers go on. The run for a new request begins when they have ended. */
+  followRequest(planned: PlannedTarget): void {
+    if (planned.policy.request === this.planned.policy.request) return;
+    this.planned = planned;
+    this.#isRequested = this.#deps.isRequested(planned);
+    this.wake();
+  }
+
+  async #beginRequested(): Promise<void> {
+    if (!this.#isRequested) return;
+    await this.#files.limitWaits(this.#deps.nowMs());
+    this.#isRequested = false;
+    this.#firstOutcome = undefined;
+    if (this.#clock.everRuns) this.#clock.retryIn(0);
+  }
+
   #noteOutcome(): void {
     if (!this.#isRunOpen) return;
-    const view = this.#view;
+    const view = this.#wantedView;
     if (isComplete(view)) {
       this.#isRunOpen = false;
       this.#succeededMs = this.#deps.nowMs();
-      this.#firstOutcome ??= "complete";
+      this.#firstOutcome ??= this.#hasFeed === false ? NO_LIST : "complete";
     } else if (!isUnderWay(view)) this.#firstOutcome ??= stateOf(view).reason ?? "failed";
   }
 
   get firstOutcome(): ReportedTarget["firstOutcome"] {
-    return this.#firstOutcome;
+    if (!this.#clock.everRuns) return "bad-schedule";
+    return (this.#isRequested ? undefined : this.#firstOutcome) ?? this.#halted;
+  }
+
+  get hasStored(): boolean {
+    return this.#hasStored;
   }
 
   get succeededMs(): number | undefined {
@@ -350,10 +376,11 @@ export class Target implements ReportedTarget {
     return wanted;
   }
 
-  report(): SyncTarget | undefined {
+  report(scope?: "wanted"): SyncTarget | undefined {
     if (!this.#isOffered && !this.#isMissed) return undefined;
     const { peer, collection } = this.planned;
-    return { peer, collection, ...stateOf(this.#view), ...(this.#isRestricted && { isRestricted: true }) };
+    const view = scope === "wanted" ? this.#wantedView : this.#view;
+    return { peer, collection, ...stateOf(view), ...(this.#isRestricted && { isRestricted: true }) };
   }
 
   /** Whether it is reported if the peer does not offer the collection. */
@@ -411,6 +438,15 @@ export class Target implements ReportedTarget {
       hasEnded: this.#hasEnded,
       listFailed: this.#listFailed || this.#halted !== undefined,
     };
+  }
+
+  /** Without the files that the policy skips. A file that only the limit of the node keeps out is still wanted. */
+  get #wantedView(): TargetView {
+    const { maxItemBytes, onlySound } = this.planned.policy;
+    const counts = new Map(this.#files.counts);
+    if (maxItemBytes === this.maxBytes) counts.delete("too-large");
+    if (onlySound === true) counts.delete("unsound");
+    return { ...this.#view, counts };
   }
 
   get #isDamageCounted(): boolean {
@@ -638,6 +674,7 @@ export class Target implements ReportedTarget {
     const isCopy = ({ hash }: DueItem) => (outcomes.get(hash) as ItemOutcome & { kind: "held" }).isCopy;
     if (held.length > 0) await this.#files.done(held, held.filter(isCopy));
     if (held.length > 0) this.#failures = 0;
+    this.#hasStored ||= held.length > 0;
     this.#deps.meter.stored(held.filter(isCopy).length);
     const failed = (kinds.get("failed") ?? []).flatMap((item) => {
       const outcome = outcomes.get(item.hash);
