@@ -80,7 +80,7 @@ export const SyncPolicyStatusSchema = object(
               name: objectName({ description: "Its FederationPeer." }),
               lastSuccessTime: time({
                 description:
-                  "When a run last left no file to copy. While runs succeed, it is written about once an hour.",
+                  "When a run last left no file to copy. While runs succeed, it is written at most once an hour.",
               }),
               problem: enumOf({ description: "As the reasons of the PeersFailing condition." }, ["Failing", "Stale"]),
               reason: string({ description: "Why runs fail, as one word." }, { maxLength: 64 }),
@@ -90,6 +90,9 @@ export const SyncPolicyStatusSchema = object(
         { maxItems: 32 },
       ),
       peersOmitted: count({ description: "At least so many peers are not in `peers`." }),
+      peersUpdateTime: time({
+        description: "When `peers` was last updated. Newer times alone wait for an hour after it.",
+      }),
       lastRun: object(
         { description: "Written when the result changes." },
         {
@@ -107,7 +110,7 @@ export const SyncPolicyStatusSchema = object(
             result: enumOf(
               {
                 description:
-                  "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or some node, cannot make such a run.",
+                  "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or the part that the message names, cannot make such a run.",
               },
               ["Running", "Succeeded", "Deferred", "Failed", "Refused"],
             ),

@@ -882,7 +882,7 @@ spec:
                         maxLength: 20
                         pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
                         format: date-time
-                        description: When a run last left no file to copy. While runs succeed, it is written about once an hour.
+                        description: When a run last left no file to copy. While runs succeed, it is written at most once an hour.
                       problem:
                         type: string
                         enum:
@@ -900,6 +900,12 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                   description: At least so many peers are not in `peers`.
+                peersUpdateTime:
+                  type: string
+                  maxLength: 20
+                  pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}Z$
+                  format: date-time
+                  description: When `peers` was last updated. Newer times alone wait for an hour after it.
                 lastRun:
                   type: object
                   description: Written when the result changes.
@@ -939,7 +945,7 @@ spec:
                         - Failed
                         - Refused
                       maxLength: 9
-                      description: "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or some node, cannot make such a run."
+                      description: "`Deferred`: files wait for a window or the daily quota. `Refused`: the policy, or the part that the message names, cannot make such a run."
                     message:
                       type: string
                       maxLength: 1024

@@ -62,3 +62,12 @@ test("the list is bounded, and begins with the problems", () => {
   const { peers, peersOmitted } = statusAt("01:00", [reporting(...others), reporting(STALE)]);
   expect([peers?.length, peers?.[0]?.name, peersOmitted]).toEqual([32, "north", 1]);
 });
+
+test("the hour counts from the write, however old the times were then", () => {
+  const first = statusAt("01:00", [reporting(succeeded("00:35")), reporting(succeeded("00:05"))]);
+  const later = [reporting(succeeded("01:45")), reporting(succeeded("01:50"))];
+  expect(statusAt("01:59", later, first)).toEqual(first);
+  const second = statusAt("02:00", later, first);
+  expect(second.peers?.[0]?.lastSuccessTime).toBe(time("01:45"));
+  expect(statusAt("09:00", later, second)).toEqual(second);
+});

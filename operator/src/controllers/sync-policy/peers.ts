@@ -1,12 +1,13 @@
 /** The last success at each peer in the status of a SyncPolicy, and the condition `PeersFailing`. Pure. */
+import { isDeepStrictEqual } from "node:util";
 import type { SyncPolicyStatus } from "@archivestream/crds";
 import { MISSING_REASONS, type PeerRuns, RUNS_LIMITS, shortId } from "@archivestream/node/contract";
 import { listed } from "../../model/copy-conditions.ts";
-import type { Verdict } from "../../model/kstatus.ts";
+import { type Verdict, wholeSeconds } from "../../model/kstatus.ts";
 import { given } from "../../model/speed-limits.ts";
 import type { PolicyAtNode, PolicyView } from "./view.ts";
 
-type Peers = Pick<SyncPolicyStatus, "peers" | "peersOmitted">;
+type Peers = Pick<SyncPolicyStatus, "peers" | "peersOmitted" | "peersUpdateTime">;
 type Peer = NonNullable<Peers["peers"]>[number];
 
 /** Times alone are written once in this period, so that the number of writes does not depend on the intervals. */
@@ -35,14 +36,15 @@ export function peersStatus(view: PolicyView, nodes: readonly PolicyAtNode[], no
   const peers = all.slice(0, RUNS_LIMITS.peers);
   const total = Math.max(all.length, ...histories.map((one) => one.peers.length + one.peersOmitted));
   const current = { peers, ...(total > peers.length && { peersOmitted: total - peers.length }) };
-  const isHeldBack = !isAwaited && untilRefreshMs(stored, now) !== undefined;
-  return isHeldBack && outlineOf(current) === outlineOf(stored) ? stored : current;
+  const isHeldBack = !isAwaited && untilRefreshMs(status, now) !== undefined;
+  const isKept = isHeldBack ? outlineOf(current) === outlineOf(stored) : isDeepStrictEqual(current, stored);
+  return isKept ? stored : { ...current, peersUpdateTime: wholeSeconds(now) };
 }
 
 /** How long newer times are still held back; undefined if they are written at once. */
-export function untilRefreshMs({ peers = [] }: Peers, now: Date): number | undefined {
-  const times = peers.flatMap(({ lastSuccessTime }) => lastSuccessTime ?? []).map(Date.parse);
-  const leftMs = Math.max(0, ...times) + REFRESH_MS - now.getTime();
+export function untilRefreshMs({ peersUpdateTime }: Peers, now: Date): number | undefined {
+  if (peersUpdateTime === undefined) return undefined;
+  const leftMs = Date.parse(peersUpdateTime) + REFRESH_MS - now.getTime();
   // A time far in the future is from a wrong clock, and must not stay.
   return leftMs > 0 && leftMs < 2 * REFRESH_MS ? leftMs : undefined;
 }
