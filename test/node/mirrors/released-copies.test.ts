@@ -3,9 +3,11 @@
  *
  * @module-tag system
  */
+import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { blobPath, dataFiles } from "../../../node/src/platform/config/data-files.ts";
 import { releasedProgram } from "../../../tools/cluster/released-program.mjs";
@@ -48,12 +50,13 @@ test("an upgrade keeps audits and promises", { timeout: 600_000 }, async () => {
   await Promise.all([archive.addPeer(partner), partner.addPeer(archive)]);
   for (const node of [archive, partner])
     await node.ask("policy-add", { name: "one", intervalSeconds: 60, replication: { minCopies: 1 } });
-  const free = (node: SyncNode) => node.command("free", promised.sha256, "--collection", collection);
+  const freeing = ["free", promised.sha256, "--collection", collection];
+  const free = (node: SyncNode) => node.command(...freeing);
   const expectPartner = (members: object) =>
     expect
       .poll(async () => (await archive.ask("copies-show", { collection })).holders[1], POLL)
       .toMatchObject({ state: "current", ...members });
-  await free(partner);
+  await promisify(execFile)(release, [...freeing, "--data", partner.dataDir]);
   await expectPartner({ verified: { files: 2 } });
   // The first audit is due after ten minutes.
   process.kill(archive.process.pid, "SIGUSR2");

@@ -290,10 +290,7 @@ export class MappedCollection {
 
   /** The archives that have the collection, or may have it. */
   states(): readonly HolderWithState[] {
-    // A plain peer is never asked, so nothing says that its policies have copied this collection.
-    const isUnknown = ({ peer, slot }: Holder) =>
-      slot === undefined && this.#sameName.has(peer) && this.#parts.peerOf(peer).isPlain;
-    return this.#present().flatMap((holder) => (isUnknown(holder) ? [] : { holder, state: this.#stateOf(holder) }));
+    return this.#present().map((holder) => ({ holder, state: this.#stateOf(holder) }));
   }
 
   /** The other archives that have an index-only mirror. */
