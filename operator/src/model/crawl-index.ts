@@ -27,7 +27,7 @@ export class CrawlIndex {
     this.#caches = caches;
     this.around = {
       nodes: (namespace, selector) => neighbourhoods.nodes(namespace, selector),
-      peer: (key) => neighbourhoods.referencedPeer(key),
+      peer: (key) => neighbourhoods.peer(key),
       node: (namespace, name) => {
         const node = archiveNodes.get({ namespace, name });
         return node?.metadata.deletionTimestamp === undefined ? node : undefined;

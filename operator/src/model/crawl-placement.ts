@@ -44,8 +44,7 @@ export interface Placement {
   readonly group?: { readonly name: string; readonly refusal: CrawlRefusal | undefined };
 }
 
-export type Around = Pick<Neighbourhoods, "nodes"> & {
-  readonly peer: Neighbourhoods["referencedPeer"];
+export type Around = Pick<Neighbourhoods, "nodes" | "peer"> & {
   readonly node: (namespace: string, name: string) => ArchiveNode | undefined;
 };
 

@@ -2,8 +2,6 @@
 import type { ArchiveNode } from "@archivestream/crds";
 import type { PolicyEntry, SyncTarget } from "@archivestream/node/contract";
 import type { FederationReports } from "./federation-facts.ts";
-import { hasName } from "./former-ids.ts";
-import type { ResolvedPeer } from "./resolved-peers.ts";
 
 /** No SyncPolicy can have this name, because it has an upper-case letter. */
 const NAME = "spec.restoreFrom";
@@ -20,11 +18,11 @@ const INTERVAL_SECONDS = 60;
  */
 export function fillingPolicy(
   node: ArchiveNode,
-  peers: readonly (Pick<ResolvedPeer, "name" | "formerNames"> & { readonly nodeID: string })[],
+  peers: readonly { readonly name: string; readonly nodeID: string }[],
   reports: readonly FederationReports[],
 ): PolicyEntry | undefined {
   const from = node.spec.restoreFrom?.peerRef?.name;
-  const peer = peers.find((one) => hasName(one, from));
+  const peer = peers.find(({ name }) => name === from);
   if (peer === undefined || isFilled(node, reports)) return undefined;
   return { name: NAME, uid: node.metadata.uid, peers: [peer.nodeID], intervalSeconds: INTERVAL_SECONDS };
 }

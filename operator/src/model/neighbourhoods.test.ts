@@ -5,10 +5,9 @@ import { ObjectCache } from "@archivestream/kube-runtime/runtime/cache.ts";
 import { expect, test } from "vitest";
 import { archiveNode } from "../../../test/testkit/operator/archive-node-builder.ts";
 import { nodeFederation } from "../documents/federation-content.ts";
-import { discoveredName } from "./generated-names.ts";
 import { Neighbourhoods } from "./neighbourhoods.ts";
 import { resolvePeer } from "./resolved-peers.ts";
-import { contestedPeerIds, ownerOf, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
+import { contestedPeerIds, type ResolvedPolicy, resolvePolicies } from "./resolved-policies.ts";
 
 const PEERS = 2_000;
 const NAMESPACE = "archives";
@@ -195,25 +194,15 @@ test("objects of one archive do not contest its former id, and a contest ends wi
   expect(otherIds()).toEqual([RETIRED]);
 });
 
-test("the generated name of a former id means the approved peer, unless an object has it or the id is contested", () => {
-  const { neighbourhoods, put, gone } = namespace();
-  const peerRef = { name: discoveredName(RETIRED) };
-  const policies = policyWith({ mirror: { name: "theirs", collection: "news", peerRef } });
-  const node = archiveNode({ spec: { restoreFrom: { peerRef } } });
-  const expectOwner = (nodeID: string | undefined) => {
-    const { federation } = nodeFederation(node, { peers: neighbourhoods.of(NAMESPACE).peers, policies });
-    const mirrored = policies.map((policy) => ownerOf(policy, neighbourhoods.of(NAMESPACE).peers))[0];
-    const referenced = neighbourhoods.referencedPeer({ namespace: NAMESPACE, ...peerRef })?.nodeID;
-    expect([referenced, mirrored, federation.policies[0]?.peers?.[0]]).toEqual([nodeID, nodeID, nodeID]);
-  };
-  put("partner", { nodeID: PARTNER, admission: "Pending" }, HAD_IT);
-  expectOwner(undefined);
-  put("partner", { nodeID: PARTNER }, { ...HAD_IT, generation: 2 });
-  expectOwner(PARTNER);
-  put(peerRef.name, { nodeID: RETIRED, origin: "Discovered", admission: "Approved" });
-  expectOwner(RETIRED);
-  gone(peerRef.name);
-  expectOwner(PARTNER);
-  put("thief", { nodeID: THIEF }, HAD_IT);
-  expectOwner(undefined);
+test.each([
+  [NAMESPACE, [RETIRED]],
+  ["tenant", []],
+])("the former ids in the status of an ArchiveNode in %s count as %j", (of, expected) => {
+  const nodeAt = (key: { namespace: string; name: string }) =>
+    ({ metadata: key, spec: {}, status: { nodeID: THIEF, formerNodeIDs: [RETIRED] } }) as unknown as ArchiveNode;
+  const peerOf = (namespace: string, nodeRef: object) =>
+    ({ metadata: { namespace, name: "peer" }, spec: { nodeRef } }) as FederationPeer;
+  const namedBack = () => [peerOf(of, { namespace: NAMESPACE, name: "ours" })];
+  const peer = resolvePeer(peerOf(NAMESPACE, { namespace: of, name: "theirs" }), nodeAt, namedBack);
+  expect(peer).toMatchObject({ nodeID: THIEF, otherIDs: expected });
 });

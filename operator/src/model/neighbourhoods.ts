@@ -12,7 +12,6 @@ import {
 import type { Reflector } from "@archivestream/kube-runtime/runtime/reflector.ts";
 import { Topic } from "@archivestream/kube-runtime/runtime/topic.ts";
 import { isAdmittedByRule, proposes } from "./admission-rule.ts";
-import { hasName } from "./former-ids.ts";
 import { ListedIds } from "./listed-ids.ts";
 import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { isOtherArchive, type OtherArchivePeer } from "./other-archives.ts";
@@ -192,11 +191,6 @@ export class Neighbourhoods {
   /** Undefined when the object is gone or being deleted. */
   peer({ namespace, name }: ObjectKey): ResolvedPeer | undefined {
     return this.#in(namespace).peers.get(name);
-  }
-
-  /** The peer that a reference means. It outlasts the discovered object of an archive's former id. */
-  referencedPeer(key: ObjectKey): ResolvedPeer | undefined {
-    return this.peer(key) ?? this.#in(key.namespace).peers.all.find((peer) => hasName(peer, key.name));
   }
 
   /** The FederationPeers with the protocol `memento` or `cdx`, except those being deleted. */

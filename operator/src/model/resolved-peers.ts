@@ -27,8 +27,6 @@ export interface ResolvedPeer {
   readonly otherIDs: readonly string[];
   /** Ids that it claims like `otherIDs`, as does another archive. Only the list of a namespace's peers has them. */
   readonly contestedIDs?: readonly string[];
-  /** Likewise, for an approved peer: the generated names of `otherIDs` that no object has. References to these mean it. */
-  readonly formerNames?: readonly string[];
   /** The ArchiveNode that it references. */
   readonly nodeRef: ObjectKey | undefined;
   /** Name of the Secret with its invitation. */
@@ -183,7 +181,9 @@ export function resolvePeer(
     origin,
     admission: admissionOf(spec),
     nodeID: spec.nodeID ?? target?.status?.nodeID ?? invitationOf(object, spec)?.nodeID,
-    otherIDs: target === undefined ? reportedIdsOf(object) : (target.status?.formerNodeIDs ?? []),
+    // Whoever writes the identity Secret of another namespace can claim any former id in its archive's status.
+    otherIDs:
+      target?.metadata.namespace === metadata.namespace ? (target.status?.formerNodeIDs ?? []) : reportedIdsOf(object),
     nodeRef,
     invitationSecret: spec.invitationRef?.name,
     onlyFor: namedBack ?? (only === undefined ? undefined : [only]),

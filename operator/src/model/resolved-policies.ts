@@ -9,7 +9,6 @@ import type { KubeObject } from "@archivestream/kube-runtime/client/objects.ts";
 import type { MirrorSetting, PolicyEntry } from "@archivestream/node/contract";
 import { isTimeZone } from "@archivestream/node/contract";
 import { NEVER_BEGINS, neverBegins } from "../cluster/schedule.ts";
-import { hasName } from "./former-ids.ts";
 import { type ResolvedMirror, resolveMirror } from "./mirror-entry.ts";
 import { labelsWithName, nodeSelectorOf } from "./node-selection.ts";
 import { limitsOf } from "./policy-limits.ts";
@@ -54,7 +53,7 @@ export function policiesOf(node: ArchiveNode, policies: readonly ResolvedPolicy[
 export function selectsPeer({ object, peerIDs }: ResolvedPolicy, peer: ResolvedPeer): boolean {
   const { peerSelector, mirror } = object.spec;
   if (peerIDs !== undefined) return allIdsOf(peer).some((id) => peerIDs.has(id));
-  if (mirror !== undefined) return hasName(peer, mirror.peerRef.name) && peer.nodeID !== undefined;
+  if (mirror !== undefined) return peer.name === mirror.peerRef.name && peer.nodeID !== undefined;
   return peerSelector !== undefined && matchesLabels(peerSelector, peer.object.metadata.labels);
 }
 

@@ -176,7 +176,7 @@ async function reconcile(deps: Deps, stored: ArchiveNode, signal: AbortSignal): 
 
 function peerIdsOf(node: ArchiveNode, neighbourhoods: Deps["neighbourhoods"]): PeerIds {
   return (name) => {
-    const peer = neighbourhoods.referencedPeer({ namespace: node.metadata.namespace, name });
+    const peer = neighbourhoods.peer({ namespace: node.metadata.namespace, name });
     return peer !== undefined && peersWith(node, peer) ? peer.nodeID : undefined;
   };
 }

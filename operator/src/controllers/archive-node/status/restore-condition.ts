@@ -7,7 +7,6 @@ import type { SyncTarget } from "@archivestream/node/contract";
 import type { NodeFederation } from "../../../documents/federation-content.ts";
 import type { FederationReports } from "../../../model/federation-facts.ts";
 import { fillingTargets, isFilled } from "../../../model/filling-policy.ts";
-import { hasName } from "../../../model/former-ids.ts";
 import type { Neighbourhood } from "../../../model/neighbourhoods.ts";
 import { primaryPod, primaryRecord } from "../../../model/primary-record.ts";
 import { MOUNTS, PROGRAM } from "../resources/mounts.ts";
@@ -34,7 +33,7 @@ export function restoreCondition({
   if (peer === undefined) return undefined;
   if (isFilled(node, reports))
     return verdict("Restored", "True", "Restored", `all files that peer ${peer} offered have been copied`);
-  if (!neighbourhood.peers.some((one) => hasName(one, peer)))
+  if (!neighbourhood.peers.some(({ name }) => name === peer))
     return verdict("Restored", "False", "PeerNotFound", `FederationPeer ${peer} does not exist; create it`);
   if (!federation.federation.policies.some(({ uid }) => uid === node.metadata.uid)) {
     const message = `the archive does not peer with ${peer}; kubectl describe fpeer ${peer} says why`;
