@@ -9,6 +9,10 @@ if (Number.parseInt(process.versions.node, 10) < MINIMUM_NODE) {
   process.stderr.write(`archive-node needs Node ${MINIMUM_NODE} or newer, and this is ${process.version}.\n`);
   process.exitCode = USAGE;
 } else {
+  // A reader such as `head` closes the pipe when it has enough.
+  process.stdout.on("error", (error: NodeJS.ErrnoException) => {
+    if (error.code !== "EPIPE") throw error;
+  });
   const { runCommandLine } = await import("./cli/command-line.ts");
   process.exitCode = await runCommandLine(process.argv.slice(2));
 }
