@@ -6,6 +6,7 @@ import {
   LACKING_REPLICAS_FIELD,
   LACKING_REPLICAS_HEADER,
 } from "../model/replicas/lacking-replicas.ts";
+import { isOwnApi } from "./requests/unknown-input.ts";
 
 /**
  * The document is rarely requested, so the library is loaded at the first request. It must see each route as it is
@@ -73,7 +74,10 @@ function markOptionalBodies(description: object): void {
 }
 
 const OPENAPI: FastifyDynamicSwaggerOptions = {
-  transform: ({ schema, url }) => ({ schema: { ...schema, querystring: defaultsOptional(schema?.querystring) }, url }),
+  transform: ({ schema, url }) => {
+    const body = isOwnApi(url) && schema?.body !== undefined && { body: closed(schema.body) };
+    return { schema: { ...schema, ...body, querystring: defaultsOptional(schema?.querystring) }, url };
+  },
   openapi: {
     openapi: "3.1.0",
     info: {
@@ -86,6 +90,13 @@ const OPENAPI: FastifyDynamicSwaggerOptions = {
     components: { securitySchemes: { token: { type: "http", scheme: "bearer" } } },
   },
 };
+
+/** Says what `unknown-input.ts` enforces: at any depth, an object has only the fields that its schema declares. */
+function closed(schema: unknown): unknown {
+  const close = (key: string, value: { readonly properties?: object } | null): unknown =>
+    key !== "properties" && value?.properties !== undefined ? { additionalProperties: false, ...value } : value;
+  return JSON.parse(JSON.stringify(schema), close);
+}
 
 interface ParameterSchema {
   readonly properties?: Readonly<Record<string, object>>;

@@ -98,6 +98,7 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     "GET /api/v1/campaign-offers/{owner}/{campaign}/seeds",
     "POST /api/v1/campaign-offers/{owner}/{campaign}/acceptance",
     // The dates of a period.
+    "GET /api/v1/coverage/{id}",
     "GET /api/v1/collections/{collection}/site-report",
     "GET /api/v1/collections/{collection}/site-report.csv",
     // No schema can describe the address of a site.

@@ -36,7 +36,7 @@ export function refuseUnknownInput(app: FastifyInstance): void {
 }
 
 /** Peers and other members may run a later version, whose further fields are optional. */
-function isOwnApi(url: string): boolean {
+export function isOwnApi(url: string): boolean {
   return url.startsWith("/api/") && ![FEDERATION_PATH, MEMBERS_PATH].some((path) => url.startsWith(`${path}/`));
 }
 
