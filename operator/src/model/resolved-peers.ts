@@ -183,7 +183,9 @@ export function resolvePeer(
     nodeID: spec.nodeID ?? target?.status?.nodeID ?? invitationOf(object, spec)?.nodeID,
     // Whoever writes the identity Secret of another namespace can claim any former id in its archive's status.
     otherIDs:
-      target?.metadata.namespace === metadata.namespace ? (target.status?.formerNodeIDs ?? []) : reportedIdsOf(object),
+      target !== undefined && target.metadata.namespace === metadata.namespace
+        ? (target.status?.formerNodeIDs ?? [])
+        : reportedIdsOf(object),
     nodeRef,
     invitationSecret: spec.invitationRef?.name,
     onlyFor: namedBack ?? (only === undefined ? undefined : [only]),
