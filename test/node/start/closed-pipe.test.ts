@@ -10,6 +10,6 @@ const PROGRAM = join(import.meta.dirname, "../../../node/bin/archive-node");
 test("it ends without a stack trace", async () => {
   const child = spawn(process.execPath, [PROGRAM, "--version"]);
   child.stdout.destroy();
-  const [printed, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
-  expect([printed, code]).toEqual(["", 0]);
+  const [printed] = await Promise.all([text(child.stderr), once(child, "exit")]);
+  expect([printed, child.exitCode]).toEqual(["", 0]);
 });
