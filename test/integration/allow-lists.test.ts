@@ -242,6 +242,9 @@ test("an unlisted archive that changes its key leaves one pending object, which 
   const reasons = async () => (await status())?.conditions?.map(({ reason }) => reason);
   await expect.poll(reasons, SOON).toEqual(["Accepted", "BlockedUnderOtherID", "NotTrusted"]);
   expect((await status())?.admission).toBe("Blocked");
+  const retired = async () => (await world.get<FederationPeer & KubeObject>("FederationPeer", "retired"))?.status;
+  const isEnforced = async () => (await retired())?.conditions?.find(({ type }) => type === "Trusted")?.reason;
+  await expect.poll(isEnforced, SOON).toBe("Blocked");
   const writes = await world.quiet();
   await operator.restart();
   await world.quiet();

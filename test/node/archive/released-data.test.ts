@@ -211,7 +211,7 @@ describe.each(releasesSince("9619e632"))("the data of %s", (commit) => {
     expect(after).toMatchObject({ nodeId: before.nodeId, responses: before.responses });
   });
 
-  test.runIf(commit === LAST_RELEASE).each(["routes", "metrics"] as const)(
+  test.each(commit === LAST_RELEASE ? (["routes", "metrics"] as const) : [])(
     "all %s of the release still exist",
     (kind) => {
       expect(before[kind].length).toBeGreaterThan(50);

@@ -229,8 +229,8 @@ async function converge(deps: Deps, archive: PeeredArchive, signal: AbortSignal)
   // The pod's response would replace this status at once. The stored one says that the archive is not ready yet.
   if (done.blocked === undefined && isReportedAsStarting(stored) && deps.awaitsFirstPoll(node))
     return requeueAfter(FIRST_POLL_RECHECK_MS);
-  const deferredMs = await deps.writeStatus(stored, status, signal);
-  return requeueAfter(deferredMs, requeueMs({ ...outcome, observed, rolloutMs: report.recheckMs }, status));
+  const statusMs = await deps.writeStatus(stored, status, signal);
+  return requeueAfter(requeueMs({ ...outcome, observed, rolloutMs: report.recheckMs, statusMs }, status));
 }
 
 /** Whether the status covers this generation, and no pod has ever responded. */

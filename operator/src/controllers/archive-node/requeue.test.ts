@@ -4,11 +4,11 @@ import { NOW, RUNNING } from "../../../../test/testkit/operator/archive-node-sta
 import { requeueMs } from "./requeue.ts";
 import type { Blocked } from "./status/blocked.ts";
 
-function whileBlocked(reason: Blocked["reason"], rolloutMs: number | undefined, promotion = {}): number {
+function whileBlocked(reason: Blocked["reason"], rolloutMs: number | undefined, more = {}): number {
   const blocked = { reason, message: "refused", cause: undefined };
   const growth = { step: "none" } as const;
   return requeueMs(
-    { observed: RUNNING, now: NOW, growth, blocked, contested: [], missingClaims: [], rolloutMs, promotion },
+    { observed: RUNNING, now: NOW, growth, blocked, contested: [], missingClaims: [], rolloutMs, ...more },
     {},
   );
 }
@@ -20,5 +20,9 @@ test("the verification of a blocked archive is judged in time", () => {
 });
 
 test.each(["InvalidSpec", "Forbidden"] as const)("a failover begins in time despite %s", (reason) => {
-  expect(whileBlocked(reason, undefined, { recheckMs: 7_000 })).toBe(7_000);
+  expect(whileBlocked(reason, undefined, { promotion: { recheckMs: 7_000 } })).toBe(7_000);
+});
+
+test.each(["InvalidSpec", "Forbidden"] as const)("a deferred status is written despite %s", (reason) => {
+  expect(whileBlocked(reason, undefined, { statusMs: 800 })).toBe(800);
 });

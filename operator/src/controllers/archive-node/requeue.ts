@@ -21,6 +21,8 @@ export interface RequeueInput {
   readonly missingClaims: readonly string[];
   /** When the rollout needs it. */
   readonly rolloutMs: number | undefined;
+  /** When a deferred status write or a held Warning is due. */
+  readonly statusMs?: number | undefined;
   readonly promotion?: PromotionStep | undefined;
   readonly podRollout?: RolloutStep | undefined;
 }
@@ -38,8 +40,9 @@ const BLOCKED_RECHECK_MS = { first: 30_000, longest: 300_000 } as const;
 /** @throws {TerminalError} if only a change to the spec or a child can help */
 export function requeueMs(input: RequeueInput, status: ArchiveNodeStatus): number {
   const { observed, now, growth, blocked, contested, missingClaims, rolloutMs, promotion, podRollout } = input;
-  // No blocker holds up a failover, or the end of a verification for which other archives wait.
-  const dueMs = Math.min(rolloutMs ?? Infinity, promotion?.recheckMs ?? Infinity, podRollout?.recheckMs ?? Infinity);
+  // No blocker holds up the status, a failover, or the end of a verification for which other archives wait.
+  const due = [input.statusMs, rolloutMs, promotion?.recheckMs, podRollout?.recheckMs];
+  const dueMs = Math.min(...due.filter((delayMs) => delayMs !== undefined));
   if (blocked?.reason === "InvalidSpec" && Number.isFinite(dueMs)) return dueMs;
   if (blocked !== undefined) return Math.min(blockedRecheckMs(blocked, status, now), dueMs);
   const delays = [recheckMs(status, observed, now), ...contested.map(({ retryMs }) => retryMs)];
