@@ -184,6 +184,14 @@ export const PolicyEntrySchema = Type.Object({
   exclude: Type.Optional(
     Type.Array(CollectionName, { maxItems: 64, ...described("Never these collections.", "none") }),
   ),
+  includeCopies: Type.Optional(
+    Type.Boolean(
+      described("Also takes the peers' public copies of other archives' files, unless those are blocked.", "false"),
+    ),
+  ),
+  restores: Type.Optional(
+    Type.Boolean(described("Set by the operator: takes all files that it gets, as this archive's own.", "false")),
+  ),
   intervalSeconds: seconds(1, "Time between the starts of two runs.", "`schedule` must be set"),
   schedule: Type.Optional(
     Type.String({
