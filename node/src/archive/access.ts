@@ -372,9 +372,14 @@ export class AccessPolicy {
     return this.allReadable(caller).filter(({ name }) => !this.isUnlisted(caller, name));
   }
 
-  /** All collections from which this caller may download whole files. The policies of peers copy these. */
+  /** All collections from which this caller may download whole files. */
   allDownloadable(caller: Caller): readonly CollectionConfig[] {
     return this.allReadable(caller).filter((collection) => mayDownload(caller, collection));
+  }
+
+  /** The collections that the caller's policies may copy. Restricted copies are withheld file by file. */
+  allOffered(caller: Caller): readonly CollectionConfig[] {
+    return this.#list().filter((collection) => isAdmitted(caller, collection) && mayDownload(caller, collection));
   }
 
   /** All collections for which `isCopyable` is true. */
@@ -410,6 +415,7 @@ export class AccessPolicy {
 function hidesMore(rules: CollectionConfig | undefined, before: CollectionConfig | undefined): boolean {
   if (rules === before) return false;
   if (!isDeepStrictEqual(rules?.mirror?.layers, before?.mirror?.layers)) return true;
+  if (!isDeepStrictEqual(rules?.copyReaders, before?.copyReaders)) return true;
   return rules === undefined || before === undefined || !areAsStrict(before, { ...rules, access: "Public" });
 }
 
@@ -476,7 +482,13 @@ export function isShownInLists({ mirror }: CollectionConfig): boolean {
   return (mirror?.show ?? "Listed") === "Listed";
 }
 
+/** Indexes do not tell copies from other files, so a peer reads all of a collection's captures or none. */
 function mayRead(caller: Caller, collection: CollectionConfig): boolean {
+  if (caller.kind === "peer" && collection.copyReaders?.includes(caller.nodeId) === false) return false;
+  return isAdmitted(caller, collection);
+}
+
+function isAdmitted(caller: Caller, collection: CollectionConfig): boolean {
   const { access, name } = collection;
   if (access === "Public") return collection.mirror?.show !== "Hidden" || caller.kind === "peer";
   if (collection.mirror !== undefined) return false;
@@ -560,8 +572,8 @@ function mayHold(caller: Caller, collection: CollectionConfig, presentId: Presen
 function mayHoldAll(caller: Caller, collection: CollectionConfig, presentId: PresentId): boolean {
   if (isCustodian(caller, collection, presentId)) return true;
   if (caller.kind === "peer" && caller.policyCopy === "public" && collection.access !== "Public") return false;
-  const isAdmitted = mayRead(caller, collection) || isListedHolder(caller, collection, presentId);
-  return isAdmitted && maySeeWholeFiles(caller, collection);
+  const mayHave = isAdmitted(caller, collection) || isListedHolder(caller, collection, presentId);
+  return mayHave && maySeeWholeFiles(caller, collection);
 }
 
 /** The owner of a collection for trusted peers lists those of them that hold it. They may copy from each other. */

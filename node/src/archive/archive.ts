@@ -21,6 +21,7 @@ import type { NameCheck } from "./collections/new-collection.ts";
 import type { LacksFiles } from "./collections/partial-mirrors.ts";
 import type { SiteHistories } from "./collections/site-histories.ts";
 import type { SiteRecords } from "./collections/site-records.ts";
+import type { PolicyCopies } from "./copies/policy-copies.ts";
 import type { EditService } from "./edits/edits.ts";
 import type { Tags } from "./edits/tags.ts";
 import type { ComparedFiles } from "./erasure/compared-files.ts";
@@ -330,6 +331,7 @@ export interface ArchiveServices extends CaptureServices {
   readonly tags: Tags;
   readonly withdrawals: WithdrawalService;
   readonly history: FileHistory;
+  readonly policyCopies: PolicyCopies;
   readonly trash: Trash;
   readonly trials: Trials;
   readonly erasureStore: ErasureStore;

@@ -52,12 +52,20 @@ export interface PeerCaller {
   readonly shares?: (collection: string) => boolean;
   /** The request is for a policy, which applies no rules of this archive: who can read the copy. */
   readonly policyCopy?: "public" | "restricted";
+  /** It downloads files that it may pass on without their sources, as a mirror does. */
+  readonly forgetsSource?: true;
   /** Whether it is a plain peer (`protocol/peer-floor.ts`); absent while its features are not known. */
   readonly isPlain?: boolean;
 }
 
 /** Whether the caller is an archive that may show the attached records of a hidden page. It gets no file with these. */
 export const missesAttachments = (caller: Caller): boolean => caller.kind === "peer" && caller.isPlain !== false;
+
+/** The caller of a request for whole files. Only a policy stores the source of a file, or else the peer is a plain one. */
+export function asDownloader(caller: Caller): Caller {
+  const isPolicy = caller.kind !== "peer" || caller.policyCopy !== undefined || caller.isPlain === true;
+  return isPolicy ? caller : { ...caller, forgetsSource: true };
+}
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };
 

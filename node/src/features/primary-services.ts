@@ -87,7 +87,7 @@ export interface PrimaryServices {
   readonly otherArchives: OtherArchiveClients;
   readonly owner: CollectionOwner;
   readonly partialUploads: PartialUploads;
-  readonly policyProgress: Pick<Sync, "list" | "policies" | "stopped" | "transfers">;
+  readonly policyProgress: Pick<Sync, "list" | "policies" | "sources" | "stopped" | "transfers">;
   readonly problems: Pick<ProblemList, "read">;
   readonly readers: ReportReaders;
   readonly recovery: Pick<

@@ -39,6 +39,8 @@ export const OperationError = errorKind("OperationError", {
   /** `problem` is a whole sentence. */
   BAD_COLLECTION_CHANGE: ({ problem }: { problem: string }) => `nothing was changed: ${problem}`,
   HOLDER_NOT_ADMITTED: ({ message }: { problem: AdmissionProblem; message: string }) => message,
+  COPY_SOURCE_UNKNOWN: ({ collection }: { collection: string }) =>
+    `the collection ${collection} has no copies from this archive`,
   WITHDRAWAL_UNKNOWN: ({ collection }: { collection: string }) =>
     `nothing with this id is withdrawn from ${collection}`,
   BAD_ADDRESS: ({ problem }: { problem: string }) => problem,

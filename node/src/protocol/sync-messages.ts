@@ -39,6 +39,8 @@ export const CollectionsResponseSchema = Type.Object({
   collections: Type.Array(Type.Object({ name: Name, access: AccessSchema }), { maxItems: 1_000 }),
   /** Collections that the caller knows of, and that restrictions keep its policies from copying. */
   restricted: Type.Optional(Type.Array(Name, { maxItems: 1_000 })),
+  /** The server answers the calls of `copy-sources.ts`. */
+  names_sources: Type.Optional(Type.Boolean()),
 });
 export type CollectionsResponse = Static<typeof CollectionsResponseSchema>;
 
@@ -94,6 +96,8 @@ export const SyncRequestSchema = Type.Object({
   collection: Type.Optional(Name),
   have: Type.Array(AnyHash, { maxItems: SYNC_LIMITS.items }),
   cursor: Type.Optional(Type.Union([Cursor, Type.Null()])),
+  /** What the caller allows for copies of the collection's files has changed. */
+  withheld: Type.Optional(Type.Boolean()),
 });
 export type SyncRequest = Static<typeof SyncRequestSchema>;
 

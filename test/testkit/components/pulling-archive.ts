@@ -187,6 +187,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     serviceKeyOf: (peer) => serviceKeyOf(peer).publicKey,
     bans: new Bans({ nowMs: () => Date.now(), keep: () => {} }),
     sites: options.sites ?? alike(nodeId),
+    trust: { ownIds: () => [nodeId], partners: () => [], blocked: () => [], isKnown: () => false, onChange: () => {} },
   });
   await sync.start(AbortSignal.timeout(DEADLINE_MS));
   const checked = { file: dataFiles(held.config.dataDir).fixity, stored: held.archive.services.stored, logger };

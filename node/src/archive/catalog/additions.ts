@@ -1,6 +1,6 @@
 /**
  * Tables and indexes that spare frequent queries a pass over all files. A catalog of format 11 may have any of them, and triggers
- * keep them correct if an earlier program has written it since. Add none here: a new one is a migration in `schema.ts`.
+ * keep them correct if an earlier program has written it since. A new table is a migration in `schema.ts`.
  *
  * None is created with an entry for each capture, because SQLite would sort all of those in memory.
  */
@@ -9,6 +9,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
 import { FILE_COPIES } from "./file-copies.ts";
+import { BY_SOURCE } from "./policy-copies.ts";
 import { RECORD_IDS } from "./record-ids.ts";
 import { TAKEDOWN_INDEX } from "./takedown-index.ts";
 
@@ -49,6 +50,7 @@ const ADDITIONS = {
   record_ids: RECORD_IDS,
   takedown_index: TAKEDOWN_INDEX,
   capture_blocks: CAPTURE_BLOCKS,
+  blobs_by_source: BY_SOURCE,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

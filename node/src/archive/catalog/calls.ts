@@ -19,6 +19,7 @@ import type { CatalogInventory, InventoryInput } from "./inventory.ts";
 import type { Edit, JournalEntry, JournalLine, Withdrawal } from "./journal.ts";
 import type { JournalPage, JournalPosition } from "./journal-page.ts";
 import type { OriginalFilesInput } from "./original-files.ts";
+import type { PolicyCopyReads } from "./policy-copies.ts";
 import type { FoundIds, RecordIdReads } from "./record-ids.ts";
 import type { RevisitCursor, RevisitsInput } from "./revisits.ts";
 import type { CaptureName, SameCaptureReads } from "./same-captures.ts";
@@ -278,6 +279,7 @@ export type CatalogReads = JournalReads &
   TakedownReads &
   WithdrawnKeyReads &
   BlockReads &
+  PolicyCopyReads &
   CandidateReads & {
     readonly edit: (input: Pick<Edit, "kind" | "key">) => Edit | undefined;
     readonly edits: (input: EditsInput) => readonly Edit[];

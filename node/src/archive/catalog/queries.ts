@@ -31,6 +31,7 @@ import { filesEverWith, filesThatMayHave, filesWithCaptures } from "./files-with
 import { inventoryOf } from "./inventory.ts";
 import { originalFiles } from "./original-files.ts";
 import { periodFiles } from "./period-files.ts";
+import { policyCopyReads } from "./policy-copies.ts";
 import { recordIdReads } from "./record-ids.ts";
 import { revisitIds } from "./revisits.ts";
 import { sameCaptureReads } from "./same-captures.ts";
@@ -481,6 +482,7 @@ export function catalogQueries(
       return [...new Set([...found.toReversed(), ...named].map(({ hash }) => hash))].filter((hash) => hash !== except);
     },
     ...fileCopyReads(database),
+    ...policyCopyReads(database),
     ...attachmentReads(database),
     ...recordIdReads(database),
     filesEverWith: (input) => filesEverWith(database, input),

@@ -1,7 +1,7 @@
 /**
  * What follows for this archive's collections from their signed records, whoever owns their entries: which holders stay
  * admitted under restrictions, which members of a group keep them, and which collections are closed because their latest
- * rules may be lost. All this is in the journal, so read replicas derive the same entries.
+ * rules may be lost. The sources of restricted copies limit them too. All this is in the journal, so read replicas derive the same entries.
  */
 import Type from "typebox";
 import { isRestricted } from "../../contract/collections/collection-rules.ts";
@@ -10,6 +10,7 @@ import { type Placement, PlacementSchema, type WithPresentIds } from "../../cont
 import { isAmong, literalId } from "../../contract/identity/present-id.ts";
 import { type CollectionConfig, groupCopiesOf } from "../../contract/settings/collections.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
+import { CopySources } from "../copies/copy-sources.ts";
 import { type CachedEdits, type EditService, internalEdit, type NewEdit } from "../edits/edits.ts";
 import { ClosingMarks } from "../lifecycle/closing-marks.ts";
 import { areRulesInDoubt } from "../lifecycle/closing-reasons.ts";
@@ -31,6 +32,7 @@ export const placementEdit = (
 
 export class CollectionOverrides {
   readonly marks: ClosingMarks;
+  readonly sources: CopySources;
   readonly #edits: Pick<EditService, "presentId">;
   readonly #enforcers: CachedEdits;
   readonly #placements: CachedEdits;
@@ -41,12 +43,14 @@ export class CollectionOverrides {
     this.#enforcers = edits.cached(ENFORCERS);
     this.#placements = edits.cached(PLACEMENT);
     this.marks = new ClosingMarks(edits);
+    this.sources = new CopySources(edits);
     const refresh = settings.derive("collections", (entries) =>
       entries.map((entry) => ({ ...entry, value: this.adjusted(entry.value) })),
     );
     this.#enforcers.onChange(refresh);
     this.#placements.onChange(refresh);
     this.marks.onChange(refresh);
+    this.sources.onChange(refresh);
   }
 
   /** The last one that was stored. It applies only while the collection is in that group. */
@@ -82,9 +86,10 @@ export class CollectionOverrides {
   }
 
   /** An entry as it would apply. */
-  adjusted({ enforcers: _enforcers, placement: _placement, ...written }: CollectionConfig): CollectionConfig {
+  adjusted(given: CollectionConfig): CollectionConfig {
+    const { enforcers: _enforcers, placement: _placement, copyReaders: _copyReaders, ...written } = given;
     if (written.mirror !== undefined) return written;
-    const entry = this.withPlacement(written);
+    const entry = this.sources.limited(this.withPlacement(written));
     const isClosed = areRulesInDoubt(this.marks.reasonsOf(entry.name));
     const applying: CollectionConfig = isClosed ? { ...entry, access: "Private", networks: [] } : entry;
     const enforcers = this.#enforcers.get(entry.name)?.value;

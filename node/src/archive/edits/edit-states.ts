@@ -28,6 +28,7 @@ import {
   stricterPeer,
   stricterPeerObject,
   stricterRelay,
+  stricterSource,
   stricterWithdrawal,
   suspensionWins,
 } from "./merges.ts";
@@ -355,6 +356,30 @@ export const EDIT_STATES: readonly EditState[] = [
     contents: "signed promises to keep files",
   }),
   defineState({ kind: "policy", merge: suspensionWins, liveRestore: "restrictions", contents: "policies" }),
+  defineState({
+    kind: "copy-source",
+    merge: stricterSource,
+    liveRestore: "content",
+    contents: "the archives whose files policies have copied, and whom these allow to have them",
+  }),
+  defineState({
+    kind: "own-copy",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "copies that this archive has also collected itself",
+  }),
+  defineState({
+    kind: "withheld-copy",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "what their sources withhold of copies, and what waits for consent",
+  }),
+  defineState({
+    kind: "policy-holder",
+    merge: latestWins,
+    liveRestore: "skipped",
+    contents: "the peers whose policies have copied files, and their last reports",
+  }),
   defineState({
     kind: "freed-copy",
     merge: permanenceWins,

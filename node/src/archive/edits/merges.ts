@@ -122,6 +122,15 @@ export const stricterPeerObject: Merge = {
 
 export const closedInvitation: Merge = permission("uses and revocations", { used: latestSet, revokedMs: latestSet });
 
+export const stricterSource: Merge = {
+  description: "the stricter level, the partners that both have, and the end of an overruling",
+  restrict: (preferred, other, later, presentId) => {
+    const isOverruled: Restrict = (own, others) => (own === true ? others : own);
+    const strict = { isRestricted: strictValue(true), isShown: strictValue(true), isOverruled };
+    return mergeMembers({ ...strict, partners: commonNodes(presentId) }, preferred ?? other, other, later);
+  },
+};
+
 export const stricterRelay: Merge = permission("that it is switched off", { enabled: strictValue(false) });
 
 export const stricterMirror: Merge = permission("removals, suspensions, the stricter rules, and the end of a consent", {

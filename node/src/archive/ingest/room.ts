@@ -95,7 +95,7 @@ export class Room {
     if (leftBytes < Math.max(1, sizeBytes)) {
       return new StorageError("QUOTA_REACHED", { collection, quota: this.quotaOf(collection), leftBytes });
     }
-    const isCopy = via === "mirror" || via === "policy";
+    const isCopy = via === "mirror" || via === "policy" || via === "restore";
     return isCopy && (await this.#volumeLeft()) < bytes ? new StorageError("NO_ROOM_FOR_COPIES", {}) : undefined;
   }
 

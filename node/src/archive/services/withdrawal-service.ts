@@ -85,6 +85,13 @@ export interface PageWithdrawalService
     pages: readonly AddressInTime[],
     signal: AbortSignal,
   ): Promise<readonly string[]>;
+  /** The same for ranges of captures. */
+  mayHaveCaptures(
+    collection: string,
+    hashes: readonly string[],
+    captures: readonly HiddenCaptures[],
+    signal: AbortSignal,
+  ): Promise<readonly string[]>;
 }
 
 export interface WithdrawOptions extends Decision {

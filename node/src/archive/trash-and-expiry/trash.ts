@@ -77,13 +77,18 @@ export class Trash {
     return items;
   }
 
-  /** The first files with a `reviewEdit`. */
+  /** The first files with a `reviewEdit`. Those that the source of a copy has marked are decided on together. */
   async toReview(signal: AbortSignal): Promise<readonly CatalogBlob[]> {
     const files: CatalogBlob[] = [];
-    for (const { key, collection = "" } of await this.#parts.edits.list({ kind: TRASH_REVIEW, limit: PAGE }, signal)) {
-      const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
-      if (file !== undefined) files.push({ ...file, collection: this.#parts.trials.parentOf(collection) });
-    }
+    let after: string | undefined;
+    do {
+      const marks = await this.#parts.edits.list({ kind: TRASH_REVIEW, after, limit: PAGE }, signal);
+      for (const { key, collection = "" } of marks.filter(({ author }) => author === "")) {
+        const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
+        if (file !== undefined) files.push({ ...file, collection: this.#parts.trials.parentOf(collection) });
+      }
+      after = marks[PAGE - 1]?.key;
+    } while (after !== undefined && files.length < PAGE);
     return files;
   }
 

@@ -33,6 +33,8 @@ export interface Hiding {
    * array until something changes.
    */
   readonly ranges: () => readonly HiddenCaptures[];
+  /** Of withdrawn pages: without those that another archive has asked for. */
+  readonly own?: Hiding;
 }
 
 export const ALL_TIMES = { timeFrom: "0".repeat(14), timeTo: "9".repeat(14) } as const;

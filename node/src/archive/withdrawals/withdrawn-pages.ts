@@ -4,6 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
+import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import {
   type FirstWithdrawal,
   type PageWithdrawal,
@@ -93,12 +94,19 @@ class CollectionPages implements Hiding {
     return coversTime(this.#containing(urlkey), timestamp);
   }
 
-  without(id: string): Hiding {
-    const isOther = (range: HiddenCaptures): boolean => this.#pageOf.get(range)?.id !== id;
-    const others = this.ranges().filter(isOther);
+  get own(): Hiding {
+    return this.only(({ by }) => by === "archive");
+  }
+
+  only(isKept: (page: WithdrawnPage) => boolean): Hiding {
+    const isOfKept = (range: HiddenCaptures): boolean => isKept(this.#pageOf.get(range) as WithdrawnPage);
+    let kept: readonly HiddenCaptures[] | undefined;
     return {
-      hides: (urlkey, timestamp) => coversTime(this.#containing(urlkey).filter(isOther), timestamp),
-      ranges: () => others,
+      hides: (urlkey, timestamp) => coversTime(this.#containing(urlkey).filter(isOfKept), timestamp),
+      ranges: () => {
+        kept ??= this.ranges().filter(isOfKept);
+        return kept;
+      },
     };
   }
 
@@ -143,7 +151,9 @@ export class WithdrawnPages {
 
   /** The same as if the withdrawal with this id did not exist. */
   hiddenWithout(collection: string, id: string | undefined): Hiding | undefined {
-    return id === undefined ? this.hiddenIn(collection) : this.#collections.get(collection)?.without(id);
+    return id === undefined
+      ? this.hiddenIn(collection)
+      : this.#collections.get(collection)?.only((page) => page.id !== id);
   }
 
   /** One for each collection that has withdrawals. */
@@ -232,7 +242,7 @@ function keyOf(collection: string, id: string): string {
   return `${collection}/${id}`;
 }
 
-export function withdrawalId({ address, from = "", to = "" }: PageWithdrawal): string {
+export function withdrawalId({ address, from = "", to = "" }: AddressInTime): string {
   return createHash("sha256")
     .update(JSON.stringify([address, from, to]))
     .digest("hex")

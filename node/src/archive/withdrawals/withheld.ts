@@ -95,13 +95,13 @@ async function attachedAmong(
   return (capture) => pages.get(capture) ?? [];
 }
 
-/** The page withdrawals that are not those of mirrors. They apply to every capture of their addresses. */
+/** The page withdrawals that are not those of mirrors, or of the sources of copies. They apply to every capture of their addresses. */
 export function ownWithdrawals(
   collections: readonly CollectionConfig[],
   withdrawnPages: WithheldParts["withdrawnPages"],
 ): readonly Hiding[] {
   const ofMirrors = new Set(collections.map(({ name, mirror }) => mirror && withdrawnPages.hiddenIn(name)));
-  return withdrawnPages.hidden.filter((pages) => !ofMirrors.has(pages));
+  return withdrawnPages.hidden.filter((pages) => !ofMirrors.has(pages)).map((pages) => pages.own ?? pages);
 }
 
 /** An owner could otherwise hide any capture by withdrawing a file that has its address and time. */
@@ -211,14 +211,17 @@ async function byState(
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {
   const collections = found.length === 0 ? [] : await parts.collections();
   const known = new Set(collections.map(({ name }) => name));
+  const ours = new Set(collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : [])));
   const hashes = [...new Set(found.map(({ hash }) => hash))];
   const states = Map.groupBy(await parts.history.everywhere(hashes, signal), ({ hash }) => hash);
   const withdrawn = new Set<number>();
   const freed: LocalCapture[] = [];
   const removed: LocalCapture[] = [];
-  for (const one of found) {
-    const all = states.get(one.hash) ?? [];
-    const own = all.find(({ collection }) => collection === one.collection);
+  const stateOf = (one: LocalCapture) => states.get(one.hash)?.find(({ collection }) => collection === one.collection);
+  // The word of a source concerns only its copies here. It may still show the file to this archive's readers itself.
+  const isBySource = (one: LocalCapture) => ours.has(one.collection) && stateOf(one)?.withdrawal?.by === "owner";
+  for (const one of found.filter((capture) => !isBySource(capture))) {
+    const [all, own] = [states.get(one.hash) ?? [], stateOf(one)];
     const homes =
       own?.hiddenBy === undefined ? [one] : all.filter((other) => other.isShown && known.has(other.collection));
     if (own?.mayCopyElsewhere !== true) withdrawn.add(one.place);

@@ -178,7 +178,21 @@ export const PROBLEM_KINDS = {
   ),
   "mirror-at-risk": error("federation", "a mirrored collection has too few copies", "Tell its owner."),
   "mirror-not-following": error("federation", "a mirror does not follow its owner", SEE_PAGE),
-  "consent-needed": warning("federation", "a mirror needs consent to a change", "Review the change."),
+  "consent-needed": warning(
+    "federation",
+    "a mirror or a policy's copies need consent to a change",
+    "Review the change.",
+  ),
+  "copies-limit-access": warning(
+    "federation",
+    "a collection stays less open than it is declared, because it has restricted copies",
+    "Declare it as Federation, without reading rooms, or ask the source to publish its files.",
+  ),
+  "copies-limit-peers": warning(
+    "federation",
+    "some partners cannot search a collection, because the source of its restricted copies has not named them",
+    "Ask the source to trust them, or to upgrade, or keep its files in a mirror instead.",
+  ),
   "record-not-published": error("federation", "mirrors do not get the changes of a collection", SEE_LOG),
   "group-copies-failed": error("federation", "the copies that it keeps for a group are not updated", SEE_LOG),
   "handover-failed": error("federation", "a collection does not reach its new owner", SEE_LOG),

@@ -151,7 +151,8 @@ export const MISSING_REASONS = {
   "placed-elsewhere": "the policy keeps a number of copies, and enough other nodes hold it or are assigned to copy it",
   "standing-by":
     "it has too few copies; other nodes are assigned to copy it first, and this one takes over if they do not",
-  "not-selected": "it has no capture of the sites or the period to which the mirror is limited",
+  "not-selected":
+    "it is a copy whose source the policy does not select, or which the source withholds; or it has no capture of the sites or the period to which the mirror is limited",
   unsigned: "the owner's record does not list it, so the mirror does not copy it",
   "no-record": "the mirror waits for the current record of its owner",
   deadline: "the run reached the policy's deadline; the next run resumes it",

@@ -30,7 +30,7 @@ const ReplacementSchema = Type.Object(
 );
 export type Replacement = Static<typeof ReplacementSchema>;
 
-const PendingConsentSchema = Type.Union([
+export const PendingConsentSchema = Type.Union([
   /** Withdrawn files that are hidden and still stored. `examples` has the names of the first few. */
   consent("deletions", {
     files: Count,

@@ -119,6 +119,8 @@ export type CollectionConfig = Static<typeof CollectionConfigSchema> & {
   readonly mirror?: MirrorOrigin;
   /** The holders that stay admitted under restrictions. It is derived from the signed record, and cannot be set. */
   readonly enforcers?: readonly string[];
+  /** Set while it shows restricted copies: the only peers that all their sources allow. It cannot be set. */
+  readonly copyReaders?: readonly string[];
   /** Follows from `group`, and cannot be set. Its custodians are among those of the entry. */
   readonly placement?: Placement;
   /** Its present and former public names. They are stored in the journal, and cannot be set. */

@@ -240,6 +240,17 @@ export class Trust {
     return admission.kind === "trusted" || (admission.kind === "refused" && admission.reason === "certificate");
   }
 
+  /** The node ids for which `isNamed` is true. */
+  named(): readonly string[] {
+    const document = this.#document();
+    const listed = document === undefined ? [] : indexOf(document).entries.keys();
+    return [...new Set([...listed, ...this.#vouchers.keys()])].filter((nodeId) => this.isNamed(nodeId)).sort();
+  }
+
+  blocked(): readonly string[] {
+    return this.#document()?.revoked ?? [];
+  }
+
   /** Whether it is a peer or a member of a group. A member may still have to present its certificate, as after a restart. */
   isPartner(nodeId: string): boolean {
     if (this.isNamed(nodeId)) return true;

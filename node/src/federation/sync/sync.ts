@@ -26,7 +26,7 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
-import type { CollectionAccess } from "../../protocol/sync-messages.ts";
+import { COPY_ACCESS_HEADER, type CollectionAccess } from "../../protocol/sync-messages.ts";
 import { onFileChange } from "../mirrors/loop/collection-events.ts";
 import type { Bans } from "../peers/bans.ts";
 import type { PeerCalls } from "../peers/peer-calls.ts";
@@ -44,7 +44,7 @@ import { PartialFiles } from "./pieces/partial-files.ts";
 import type { PeerPiecesDeps } from "./pieces/peer-pieces.ts";
 import type { Blamed } from "./pieces/verdict.ts";
 import { Announcements, type AnnouncementsParts } from "./policies/announcements.ts";
-import { DryRuns } from "./policies/dry-runs.ts";
+import { DryRuns, type DryRunsParts } from "./policies/dry-runs.ts";
 import { createExposedFiles, type ExposedFiles, type ExposureSources } from "./policies/exposed-files.ts";
 import { LocalChanges } from "./policies/local-changes.ts";
 import { type FederationSource, PolicyFollower } from "./policies/policy-follower.ts";
@@ -61,25 +61,27 @@ import { type Copies, createCopies } from "./replication/create-copies.ts";
 import { LATE_MS } from "./replication/placement.ts";
 import { createRestorable } from "./replication/restorable.ts";
 import { adminPolicies, mirroredLines, type PolicyLine, policyLines } from "./report.ts";
+import { createSources, type SourceArchive, type Sources, type SourceTrust } from "./sources/create-sources.ts";
 import { sendStopNotices } from "./stopped/stop-notices.ts";
 import { StoppedPeers } from "./stopped/stopped-peers.ts";
 import { PeerLists } from "./target/peer-lists.ts";
 
 export interface SyncParts extends FederationSource {
   readonly config: NodeConfig;
-  readonly archive: ExposureSources & {
-    readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
-    readonly holdings: HoldingQueries;
-    readonly history: FileHistory;
-    readonly intake: IntakeService;
-    readonly settings: Pick<SettingsView, "onChange">;
-    readonly stored: StoredFiles;
-    readonly offloads: Pick<OffloadService, "filesAfter" | "withdrawnAfter">;
-    readonly contents: BlobContents;
-    readonly withdrawals: WithdrawalService;
-    readonly edits: EditService;
-    readonly fileSelection: FileSelectionService;
-  };
+  readonly archive: ExposureSources &
+    SourceArchive & {
+      readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
+      readonly holdings: HoldingQueries;
+      readonly history: FileHistory;
+      readonly intake: IntakeService;
+      readonly settings: Pick<SettingsView, "onChange">;
+      readonly stored: StoredFiles;
+      readonly offloads: Pick<OffloadService, "filesAfter" | "withdrawnAfter">;
+      readonly contents: BlobContents;
+      readonly withdrawals: WithdrawalService;
+      readonly edits: EditService;
+      readonly fileSelection: FileSelectionService;
+    };
   readonly calls: PeerCalls;
   /** The listener is called when a peer responds again after an outage. */
   readonly onReachable?: (listener: (nodeId: string) => void) => void;
@@ -90,6 +92,7 @@ export interface SyncParts extends FederationSource {
   /** Peers that sent wrong files. */
   readonly bans: Pick<Bans, "note" | "of" | "peers">;
   readonly sites: CopySites;
+  readonly trust: SourceTrust;
   /** Not called before the start. */
   readonly evidence: () => CopyEvidence;
   readonly metrics: SyncMetrics;
@@ -145,6 +148,7 @@ export interface Sync extends Component {
   /** Applies the `serve` bandwidth limit, shared by all peers, to a stream of bytes. */
   readonly slowed: NodeThrottles["serve"]["slowed"];
   readonly keeping: CopyKeeping;
+  readonly sources: Sources;
   readonly damaged: StoredFiles["damaged"];
 }
 
@@ -164,7 +168,7 @@ export function createSync(parts: SyncParts): Sync {
   const peerLists = new PeerLists(parts.calls, () => performance.now(), lifetime.signal);
   const collections = archive.collectionList.all;
   const access = new AccessPolicy(collections, undefined, parts.presentId);
-  const shared = () => access.allDownloadable(TRUSTED_PEER).map(({ name }) => name);
+  const shared = () => access.allOffered(TRUSTED_PEER).map(({ name }) => name);
   const mayCopy = (nodeId: string, collection: string) =>
     access.isCopyable({ kind: "peer", nodeId, isTrusted: parts.sites.of(nodeId).isTrusted }, collection);
   const announcements = createAnnouncements(parts, peerLists, { shared, mayCopy });
@@ -176,7 +180,10 @@ export function createSync(parts: SyncParts): Sync {
     for (const { collection } of mirrors.plans()) puller.wake(collection);
   });
   for (const kind of ["collections", "mirrors"] as const) archive.settings.onChange(kind, () => puller.followQuotas());
-  parts.onReachable?.((nodeId) => puller.peerReturned(nodeId));
+  parts.onReachable?.((nodeId) => {
+    puller.peerReturned(nodeId);
+    sources.follower.peerChanged(nodeId);
+  });
   const stopped = new StoppedPeers({
     file: dataFiles(config.dataDir).listReaders,
     access,
@@ -191,7 +198,11 @@ export function createSync(parts: SyncParts): Sync {
     () => puller,
   );
   const exposed = createExposedFiles(archive, mirrors.noteChecked);
-  const dryRuns = createDryRuns(parts, peerLists, copies.placement, exposed);
+  const sources = createSources({
+    ...{ ...parts, ...CLOCKS, lists: peerLists, withdraw: copies.keeping.withdraw },
+    accessOf: (name) => accessOf(archive, name),
+  });
+  const dryRuns = createDryRuns(parts, peerLists, copies.placement, { exposed, chooser: sources.chooser });
   const changes: LocalChanges = new LocalChanges({
     ...archive,
     store: copies.store,
@@ -216,6 +227,7 @@ export function createSync(parts: SyncParts): Sync {
     access,
     transfers,
     history,
+    sources,
   });
   const originals: RevisitOriginals = createOriginals({ ...parts, mirrors, puller, peerLists }, copies);
   const planned = { ...parts, collections, nodeId: () => signer().nodeId, mirrors: mirrors.plans };
@@ -230,6 +242,8 @@ export function createSync(parts: SyncParts): Sync {
     name: "sync",
     start: async () => {
       await copies.keeping.journalEarlyFreed();
+      // Copies stay when an archive no longer stores new ones.
+      checking = sources.run(lifetime.signal);
       if (!config.capabilities.includes("store")) return;
       await Promise.all([stopped.load(), history.load()]);
       isStarted = true;
@@ -245,7 +259,7 @@ export function createSync(parts: SyncParts): Sync {
         announcements,
         originals,
       };
-      checking = runBackgroundTasks(taskParts, copies, lifetime.signal);
+      checking = Promise.all([checking, runBackgroundTasks(taskParts, copies, lifetime.signal)]);
     },
     stop: async () => {
       lifetime.abort(new DOMException("the node is stopping", "AbortError"));
@@ -278,6 +292,7 @@ export function createSync(parts: SyncParts): Sync {
     partial,
     damaged,
     keeping: copies.keeping,
+    sources,
     slowed: (...bytes) => throttles.serve.slowed(...bytes),
   };
 }
@@ -388,12 +403,12 @@ function createDryRuns(
   parts: SyncParts,
   lists: PeerLists,
   { wouldCopy }: Copies["placement"],
-  exposed: ExposedFiles,
+  filters: Pick<DryRunsParts, "exposed" | "chooser">,
 ): DryRuns {
   const { config, archive, logger } = parts;
   return new DryRuns({
     placed: wouldCopy,
-    exposed,
+    ...filters,
     logger,
     holdings: archive.holdings,
     maxBytes: config.limits.uploadBytes,
@@ -435,6 +450,7 @@ interface PullerParts
   readonly access: AccessPolicy;
   readonly transfers: Transfers;
   readonly history: RunHistory;
+  readonly sources: Sources;
 }
 
 function createPuller(parts: PullerParts): { readonly puller: Puller; readonly items: ItemFetch } {
@@ -499,6 +515,7 @@ function createPuller(parts: PullerParts): { readonly puller: Puller; readonly i
     shortageChanged: (name) => parts.mirrors.noteShortage(name, puller.shortageOf(name)),
     damagedIn: parts.changes.damagedIn,
     lists: parts.peerLists,
+    sources: parts.sources,
     replication: parts.replication,
     items,
     small: new BatchFetch({
@@ -547,6 +564,16 @@ async function repairPeers(parts: BackgroundParts, hash: string, signal: AbortSi
   return [...new Set([...sources.map(({ planned }) => planned.peer), ...others.map(({ nodeID }) => nodeID)])];
 }
 
+/** Other holders give a restricted copy only to a policy. A mirror's file needs the rights that a policy lacks. */
+async function repairHeaders({ history, policyCopies }: SyncParts["archive"], hash: string) {
+  const homes = (await history.everywhere([hash])).filter(({ isHeld }) => isHeld);
+  for (const { collection } of homes) {
+    const source = (await policyCopies.sourcesOf({ collection, hashes: [hash] })).get(hash);
+    if (source === undefined || policyCopies.sources.get({ collection, source })?.isRestricted !== true) return {};
+  }
+  return { [COPY_ACCESS_HEADER]: "Federation" };
+}
+
 function repairSources(parts: BackgroundParts): RepairSources {
   const { config, archive, calls, fromBucket, logger, repair, items } = parts;
   return {
@@ -562,6 +589,7 @@ function repairSources(parts: BackgroundParts): RepairSources {
     folder: dataFiles(config.dataDir).incoming,
     checkRoom: (bytes) => archive.intake.checkRoom(bytes),
     peers: (hash, signal) => repairPeers(parts, hash, signal),
+    headersOf: (hash) => repairHeaders(archive, hash),
   };
 }
 

@@ -1,8 +1,18 @@
 /** How a file came into a collection. It is stored with the file's line in the journal. */
 
 export const ORIGIN_KINDS = ["upload", "crawl", "source", "peer", "other-archive", "unknown"] as const;
-export const ORIGIN_WAYS = ["policy", "mirror", "repair", "campaign"] as const;
-const TEXTS = ["author", "crawl", "campaign", "source", "peer", "archive", "original", "restoredFrom"] as const;
+export const ORIGIN_WAYS = ["policy", "mirror", "repair", "campaign", "restore"] as const;
+const TEXTS = [
+  "author",
+  "crawl",
+  "campaign",
+  "source",
+  "peer",
+  "collectedBy",
+  "archive",
+  "original",
+  "restoredFrom",
+] as const;
 
 /** `file-origin-schema.ts` describes the members. */
 export type FileOrigin = Readonly<

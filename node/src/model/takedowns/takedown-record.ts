@@ -56,7 +56,7 @@ export const TakedownRecordSchema = Type.Object({
       collection: Type.String(),
       nodeId: Type.String(),
       name: Type.String(),
-      state: Type.Enum(["hidden", "reportedly-erased", "unknown"]),
+      state: Type.Enum(["hidden", "reportedly-erased", "overruled", "unknown"]),
     }),
     { description: "What each holder has last reported" },
   ),

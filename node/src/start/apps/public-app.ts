@@ -168,6 +168,7 @@ export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
     | "isPrivate"
     | "hasStore"
     | "offers"
+    | "sources"
     | "comparing"
     | "vouching"
     | "partial"

@@ -15,6 +15,7 @@ import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
 import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { SiteRecords } from "../../archive/collections/site-records.ts";
+import { PolicyCopies } from "../../archive/copies/policy-copies.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
 import { ComparedFiles } from "../../archive/erasure/compared-files.ts";
@@ -173,6 +174,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     withdrawals: withdrawalService({ ...withHistory, trials }, others),
     trials,
     history,
+    policyCopies: new PolicyCopies(engines),
     trash,
     erasureStore,
     comparedFiles: new ComparedFiles({ ...engines, stored }),
@@ -344,6 +346,8 @@ function pageWithdrawalService(
     if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
     return new Set(await index.read("filesWithCaptures", query, signal));
   };
+  const mayHaveCaptures: PageWithdrawalService["mayHaveCaptures"] = async (collection, hashes, captures, signal) =>
+    captures.length === 0 ? [] : index.read("filesThatMayHave", { collection, hashes, captures }, signal);
   const hiddenUnder = (entry: CollectionConfig) =>
     hiddenRangesOf(scopeOf(entry, new Date(), pages.hiddenIn(entry.name)));
   return {
@@ -394,14 +398,14 @@ function pageWithdrawalService(
     },
     restrictedOf: (collection, hashes, signal) =>
       filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),
-    mayHavePages: async (collection, hashes, asked, signal) =>
-      asked.length === 0
-        ? []
-        : index.read(
-            "filesThatMayHave",
-            { collection, hashes, captures: asked.flatMap((page) => hiddenCaptures(page)) },
-            signal,
-          ),
+    mayHaveCaptures,
+    mayHavePages: (collection, hashes, asked, signal) =>
+      mayHaveCaptures(
+        collection,
+        hashes,
+        asked.flatMap((page) => hiddenCaptures(page)),
+        signal,
+      ),
     withHiddenCaptures: async (collection, hashes, signal, previewed) => {
       const entry = previewed
         ? { ...previewed, name: collection }

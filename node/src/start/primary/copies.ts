@@ -63,6 +63,13 @@ export function addCopies(node: WithGroups) {
     serviceKeyOf: (peer) => serviceKeyOf(peers.table, peer, Date.now()),
     bans: peers.bans,
     sites: copySites(peers, gossip),
+    trust: {
+      ownIds,
+      partners: () => peers.trust.named(),
+      blocked: () => peers.trust.blocked(),
+      isKnown: (id) => peers.trust.mayDial(id) && (peers.trust.isNamed(id) || peers.table.get(id) !== undefined),
+      onChange: peers.onTrustChange,
+    },
     evidence: (): CopyEvidence => copyMap.evidence,
     onSettingsChange: (listener) => {
       peers.successions.onChange(listener);

@@ -128,6 +128,7 @@ function peerRoutes(
       hasStore,
       sent: syncMetrics.sent,
       offers: sync,
+      sources: sync.sources,
       comparing: sync,
       vouching: sync,
       partial: sync.partial,

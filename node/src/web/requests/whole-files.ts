@@ -1,15 +1,20 @@
-/** Restricts downloads of stored files that contain hidden captures to contributors and custodians. */
+/**
+ * Restricts downloads of stored files that contain hidden captures to contributors and custodians, and those of restricted
+ * copies to the peers that their sources allow.
+ */
 
 import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { BlobQueries } from "../../archive/archive.ts";
 import { type Caller, missesAttachments } from "../../archive/caller.ts";
+import type { PolicyCopies } from "../../archive/copies/policy-copies.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../archive/services/withdrawal-service.ts";
 import { type Permission, whileAllowed } from "../responses/running-permission.ts";
 import { requestSignal } from "./request-signal.ts";
 
 export interface Restrictions {
+  readonly policyCopies: Pick<PolicyCopies, "withheldFrom">;
   readonly access: Pick<AccessPolicy, "isUnrestricted">;
   readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures" | "withHiddenAttachments">;
 }
@@ -72,6 +77,16 @@ export async function restrictedFor(
   caller: Caller,
   collection: string,
   hashes: readonly string[],
+  parts: Restrictions & { readonly signal: AbortSignal },
+): Promise<ReadonlySet<string>> {
+  const withheld = await parts.policyCopies.withheldFrom(caller, collection, hashes, parts.signal);
+  return withheld.union(await withHiddenRecords(caller, collection, hashes, parts));
+}
+
+async function withHiddenRecords(
+  caller: Caller,
+  collection: string,
+  hashes: readonly string[],
   { access, withdrawnPages, signal }: Restrictions & { readonly signal: AbortSignal },
 ): Promise<ReadonlySet<string>> {
   if (!access.isUnrestricted(caller, collection)) return withdrawnPages.withHiddenCaptures(collection, hashes, signal);
@@ -87,15 +102,16 @@ interface FileGuards extends Pick<Permission, "callerOf">, Restrictions {
 export function whileFilesAllowed(
   request: FastifyRequest,
   files: readonly { readonly collection: string; readonly hash: string }[],
-  { access, callerOf, withdrawnPages, withdrawals }: FileGuards,
+  guards: FileGuards,
 ): void {
+  const { access, callerOf, withdrawals } = guards;
   const byCollection = Map.groupBy(files, ({ collection }) => collection);
   const confirm = async (caller: Caller): Promise<boolean> => {
     const signal = requestSignal(request);
     for (const [collection, held] of byCollection) {
       const hashes = held.map(({ hash }) => hash);
       const times = await Promise.all(hashes.map((hash) => withdrawals.withdrawnAt(collection, hash, signal)));
-      const restricted = await restrictedFor(caller, collection, hashes, { access, withdrawnPages, signal });
+      const restricted = await restrictedFor(caller, collection, hashes, { ...guards, signal });
       if (restricted.size > 0 || times.some((time) => time !== undefined)) return false;
     }
     return true;

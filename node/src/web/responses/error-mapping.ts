@@ -90,6 +90,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     SOURCE_UNKNOWN: "not-found",
     STOPPED_REPLICA: "internal",
     TOKEN_UNKNOWN: "not-found",
+    COPY_SOURCE_UNKNOWN: "not-found",
     WITHDRAWAL_UNKNOWN: "withdrawal-unknown",
     WITHDRAWAL_REQUEST_UNKNOWN: "not-found",
   },

@@ -13,6 +13,9 @@ export const FileOriginSchema = Type.Object(
     campaign: optionalText("The id of the campaign for which it was crawled"),
     source: optionalText("The name of the source"),
     peer: optionalText("The node id of the archive from which it was copied"),
+    collectedBy: optionalText(
+      "Of a policy's copy: the node id of the archive that first had it, unless that is `peer`",
+    ),
     archive: optionalText("The name of the archive from which its captures were copied over Memento or CDX"),
     original: optionalText("Of an index file: the hash of the file whose captures and texts it has"),
     restoredFrom: optionalText(

@@ -16,6 +16,7 @@ export const NEEDS = [
   "hollowRevisits",
   "isDraining",
   "packages",
+  "policyCopies",
   "readers",
   "services",
   "stored",

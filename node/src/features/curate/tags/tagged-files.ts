@@ -7,7 +7,7 @@ import { type Restrictions, restrictedFor } from "../../../web/requests/whole-fi
 import type { TaggedFile } from "./pages.ts";
 
 interface Sources extends Pick<Restrictions, "access"> {
-  readonly services: Pick<Restrictions, "withdrawnPages"> & { readonly blobs: Pick<BlobQueries, "blob"> };
+  readonly services: Omit<Restrictions, "access"> & { readonly blobs: Pick<BlobQueries, "blob"> };
 }
 
 /**
@@ -18,14 +18,14 @@ interface Sources extends Pick<Restrictions, "access"> {
 export async function taggedFiles(
   tagged: readonly Tagged[],
   caller: Caller,
-  { access, services: { blobs, withdrawnPages } }: Sources,
+  { access, services }: Sources,
   signal: AbortSignal,
 ): Promise<readonly TaggedFile[]> {
   const files: TaggedFile[] = [];
   for (const { collection, file: hash, tags } of tagged) {
-    const stored = hash === undefined ? undefined : await blobs.blob(collection, hash, signal);
+    const stored = hash === undefined ? undefined : await services.blobs.blob(collection, hash, signal);
     if (stored === undefined) continue;
-    const restricted = await restrictedFor(caller, collection, [stored.hash], { access, withdrawnPages, signal });
+    const restricted = await restrictedFor(caller, collection, [stored.hash], { ...services, access, signal });
     if (restricted.size === 0) files.push({ collection, hash: stored.hash, filename: stored.filename, tags });
   }
   return files;

@@ -22,6 +22,7 @@ export const NEEDS = [
   "nodeId",
   "pageFiles",
   "peerName",
+  "policyProgress",
   "services",
   "siteRecords",
   "stored",

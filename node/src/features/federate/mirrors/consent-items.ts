@@ -9,9 +9,17 @@ import { html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { mirrorPath } from "../../../web/ui/paths.ts";
 import { TEXTS as COLLECTION_TEXTS } from "../../curate/collection-settings/pages.ts";
-import type { Decision } from "../../operate/decisions/decision.ts";
+import type { Choice, Decision } from "../../operate/decisions/decision.ts";
 import { type MirrorNames, partiesOf } from "./finding-items.ts";
 import { MIRROR_TEXTS } from "./forms.ts";
+
+/** Who asks, about what, and the operations that answer. */
+export interface Asked extends Pick<Decision, "subject" | "path"> {
+  readonly parties: ReturnType<typeof partiesOf>;
+  readonly operations: Readonly<Record<"accept" | "decline", string>>;
+  /** Without the id of the change. */
+  readonly input: Choice["input"];
+}
 
 export function consentDecision(
   status: MirrorStatus,
@@ -19,36 +27,54 @@ export function consentDecision(
   names: MirrorNames,
   language: Language,
 ): Decision {
-  const { consent: t, findings, lastCopy } = MIRROR_TEXTS[language];
-  const { kind, id } = change;
-  const input = { name: status.name, id };
-  const isDestructive = kind === "deletions";
-  const path = mirrorPath(status.name);
-  const { reason } = status;
+  const { name, reason } = status;
+  const path = mirrorPath(name);
+  const parties = partiesOf(status, names, language);
+  const operations = { accept: "mirror-consent", decline: "mirror-decline" };
+  const asked = { subject: names.titleOf(status), path, parties, operations, input: { name } };
+  const decision = changeDecision(asked, change, names.peerName, language);
   // The change is then also why the mirror is closed.
   const isCause =
-    (isDestructive && (reason === "deleted" || reason === "trashed")) ||
-    (kind === "handover" && reason === "new-owner");
+    (change.kind === "deletions" && (reason === "deleted" || reason === "trashed")) ||
+    (change.kind === "handover" && reason === "new-owner");
+  if (!isCause) return decision;
+  return {
+    ...decision,
+    happened: MIRROR_TEXTS[language].findings[reason](...parties),
+    replaces: (one) => one.path === path && (one.code === "consent-needed" || one.code === "mirror-not-following"),
+  };
+}
+
+/** For the owner of a mirror, and for the source of a policy's copies. */
+export function changeDecision(
+  { subject, path, parties, operations, ...asked }: Asked,
+  change: PendingConsent,
+  peerName: MirrorNames["peerName"],
+  language: Language,
+): Decision {
+  const { consent: t, lastCopy } = MIRROR_TEXTS[language];
+  const { kind, id } = change;
+  const input = { ...asked.input, id };
+  const isDestructive = kind === "deletions";
   return {
     kind: `consent-${kind}`,
-    subject: names.titleOf(status),
+    subject,
     path,
-    happened: (isCause ? findings[reason] : t.happened[eventOf(change)])(...partiesOf(status, names, language)),
-    details: detailsOf(change, names, language),
+    happened: t.happened[eventOf(change)](...parties),
+    details: detailsOf(change, peerName, language),
     follows: mayDeleteLastCopy(change) ? html`${t.follows[kind]} <strong>${lastCopy}</strong>` : t.follows[kind],
     choices: [
       {
         name: "accept",
         label: isDestructive ? t.erase : t.accept,
-        operation: "mirror-consent",
+        operation: operations.accept,
         input,
         isDestructive,
         ...(isDestructive && { question: "erase" }),
       },
-      { name: "decline", label: t.decline, operation: "mirror-decline", input },
+      { name: "decline", label: t.decline, operation: operations.decline, input },
     ],
-    replaces: (one) =>
-      one.path === path && (one.code === "consent-needed" || (isCause && one.code === "mirror-not-following")),
+    replaces: (one) => one.path === path && one.code === "consent-needed",
   };
 }
 
@@ -59,7 +85,7 @@ function eventOf(change: PendingConsent): PendingConsent["kind"] | "fromTrash" |
   return areClosed(change.from) ? "reopening" : "opening";
 }
 
-function detailsOf(change: PendingConsent, { peerName }: MirrorNames, language: Language): readonly Detail[] {
+function detailsOf(change: PendingConsent, peerName: MirrorNames["peerName"], language: Language): readonly Detail[] {
   const { consent: t, size } = MIRROR_TEXTS[language];
   const archive = (nodeId: string) => html`<bdi>${peerName(nodeId)}</bdi>: ${urlText(nodeId)}`;
   switch (change.kind) {

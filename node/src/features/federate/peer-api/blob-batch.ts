@@ -1,6 +1,7 @@
 /** `POST /api/v1/federation/blobs`: many small files in one response, for peers that copy collections of them. */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { HeldFile } from "../../../archive/archive.ts";
+import { asDownloader } from "../../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { type BatchedFile, BLOB_BATCH, BlobBatchRequestSchema, frameHead } from "../../../protocol/blob-batch.ts";
 import { type Slots, takeSlot } from "../../../web/limits/caller-slots.ts";
@@ -10,7 +11,7 @@ import { strictBody } from "../../../web/requests/strict-body.ts";
 import { restrictedFor, whileFilesAllowed } from "../../../web/requests/whole-files.ts";
 import { ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendStream } from "../../../web/responses/stream-reply.ts";
-import type { SyncRoutesOptions } from "./sync-options.ts";
+import { noteHolder, type SyncRoutesOptions } from "./sync-options.ts";
 
 /** Files that are read from the volume at the same time. */
 const READ_AHEAD = 16;
@@ -40,7 +41,7 @@ export const blobBatchRoute: FastifyPluginAsyncTypebox<BlobBatchOptions> = async
       },
     },
     async (request, reply) => {
-      const caller = options.callerOf(request);
+      const caller = asDownloader(options.callerOf(request));
       takeSlot(request, reply, caller, options.slots);
       liftIdleLimit(reply, caller);
       const readable = new Set(options.access.allCopyable(caller).map(({ name }) => name));
@@ -61,6 +62,11 @@ export const blobBatchRoute: FastifyPluginAsyncTypebox<BlobBatchOptions> = async
         return { hash, filename: file?.filename, bytes: bytes?.length === file?.size ? bytes : undefined };
       };
       whileFilesAllowed(request, [...files.values()], options);
+      await noteHolder(
+        caller,
+        files.values().map(({ collection }) => collection),
+        options,
+      );
       reply.type(BLOB_BATCH.type);
       const frames = framed(readAhead(request.body.hashes, read), options);
       return sendStream(reply, options.slowed?.(frames, signal) ?? frames);

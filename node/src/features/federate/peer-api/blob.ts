@@ -6,7 +6,7 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { BlobInfo } from "../../../archive/archive.ts";
-import type { Caller } from "../../../archive/caller.ts";
+import { asDownloader, type Caller } from "../../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { type SignedPieceList, SignedPieceListSchema } from "../../../protocol/piece-list.ts";
@@ -23,7 +23,7 @@ import { sendBlob } from "../../../web/responses/send-blob.ts";
 import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts";
 import { blobBatchRoute } from "./blob-batch.ts";
 import { availabilityRoute, counted, readablePart, sendPart } from "./partial.ts";
-import type { SyncRoutesOptions } from "./sync-options.ts";
+import { noteHolder, type SyncRoutesOptions } from "./sync-options.ts";
 
 const JSON_TYPE = "application/json";
 const PiecesReply = {
@@ -51,7 +51,7 @@ export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (ap
       },
     },
     async (request, reply) => {
-      const caller = options.callerOf(request);
+      const caller = asDownloader(options.callerOf(request));
       liftIdleLimit(reply, caller);
       const held =
         (await downloadableBlob(request, request.params.hash, caller, options)) ??
@@ -65,6 +65,7 @@ export const blobRoute: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (ap
       const { collection, blob } = held ?? (await refuseBlob(request, request.params.hash, caller, options));
       takeSlot(request, reply, caller, slots);
       whileFilesAllowed(request, [{ collection, hash: blob.hash }], options);
+      await noteHolder(caller, [collection], options);
       // A caller that knows the file from an offer, not from a list, learns its name only from this header.
       if (blob.filename !== undefined) reply.header(BLOB_NAME_HEADER, encodeURIComponent(blob.filename));
       return sendBlob(request, reply, {
@@ -132,7 +133,7 @@ interface HeldFile {
   readonly blob: BlobInfo;
 }
 
-export type BlobAccess = Pick<SyncRoutesOptions, "access" | "holdings" | "withdrawnPages">;
+export type BlobAccess = Pick<SyncRoutesOptions, "access" | "holdings" | "policyCopies" | "withdrawnPages">;
 
 export async function readableBlob(
   request: FastifyRequest,

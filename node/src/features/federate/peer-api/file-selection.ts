@@ -4,6 +4,7 @@
  */
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyRequest } from "fastify";
+import { asDownloader } from "../../../archive/caller.ts";
 import { FEDERATION_PATH } from "../../../contract/identity/federation-url.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
@@ -52,8 +53,9 @@ export const fileSelectionRoutes: FastifyPluginAsyncTypebox<FileSelectionRoutesO
       const found = await fileSelection.matching(name, hashes, { sites, from, to }, requestSignal(request));
       const restricted = await options.withdrawnPages.withHiddenCaptures(name, hashes, requestSignal(request));
       const getsAll = options.access.isUnrestricted(callerOf(request), name);
+      const withheld = await withheldCopies(request, name, hashes, options);
       return {
-        hashes: found.filter((hash) => getsAll || !restricted.has(hash)),
+        hashes: found.filter((hash) => (getsAll || !restricted.has(hash)) && !withheld.has(hash)),
         // In the order of the request, because that of the index would tell something about the hidden addresses.
         ...(restricted.size > 0 && { restricted: hashes.filter((hash) => restricted.has(hash)) }),
       };
@@ -85,8 +87,18 @@ async function withheldOf(
   request: FastifyRequest,
   collection: string,
   hashes: readonly string[],
-  { access, callerOf, withdrawnPages }: SyncRoutesOptions,
+  options: SyncRoutesOptions,
 ): Promise<ReadonlySet<string>> {
-  if (access.isUnrestricted(callerOf(request), collection)) return new Set();
-  return withdrawnPages.withHiddenCaptures(collection, hashes, requestSignal(request));
+  const copies = await withheldCopies(request, collection, hashes, options);
+  if (options.access.isUnrestricted(options.callerOf(request), collection)) return copies;
+  return copies.union(await options.withdrawnPages.withHiddenCaptures(collection, hashes, requestSignal(request)));
+}
+
+function withheldCopies(
+  request: FastifyRequest,
+  collection: string,
+  hashes: readonly string[],
+  { callerOf, policyCopies }: SyncRoutesOptions,
+): Promise<ReadonlySet<string>> {
+  return policyCopies.withheldFrom(asDownloader(callerOf(request)), collection, hashes, requestSignal(request));
 }

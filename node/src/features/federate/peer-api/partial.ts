@@ -51,6 +51,9 @@ export function readablePart(
   if (part === undefined || caller.kind !== "peer" || !caller.isTrusted) return undefined;
   const collection = access.allCopyable(caller).find(({ name }) => name === part.collection);
   if (collection === undefined) return undefined;
+  // It may be a restricted copy.
+  const { copyReaders } = collection;
+  if (copyReaders && (caller.policyCopy === undefined || !copyReaders.includes(caller.nodeId))) return undefined;
   // Its captures are not known yet, so any of them may be hidden.
   const mayHide = hidesCaptures(collection) || withdrawnPages.of(collection.name).length > 0;
   return !mayHide || (access.isUnrestricted(caller, collection.name) && !missesAttachments(caller)) ? part : undefined;

@@ -3,10 +3,12 @@ import type { FastifyInstance } from "fastify";
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { BlobContents, HoldingQueries } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
+import type { PolicyCopies } from "../../../archive/copies/policy-copies.ts";
 import type { FileIndexService } from "../../../archive/services/file-index.ts";
 import type { FileSelectionService } from "../../../archive/services/file-selection.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { PartialFile } from "../../../federation/sync/pieces/partial-files.ts";
+import type { Sources } from "../../../federation/sync/sources/create-sources.ts";
 import type { SignedPieceList } from "../../../protocol/piece-list.ts";
 import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
 import type { CallerOf } from "../../../web/requests/authenticate.ts";
@@ -61,6 +63,9 @@ export interface SyncRoutesOptions {
   readonly fileSelection: FileSelectionService;
   readonly fileIndex: FileIndexService;
   readonly access: AccessPolicy;
+  readonly policyCopies: PolicyCopies;
+  /** Absent: the node names no sources. */
+  readonly sources?: Pick<Sources, "follower" | "holders" | "statements" | "withheld">;
   readonly withdrawnPages: PageWithdrawalService;
   readonly withdrawals: Pick<WithdrawalService, "withdrawnAt">;
   readonly callerOf: CallerOf;
@@ -79,6 +84,12 @@ export interface SyncRoutesOptions {
   readonly untrusted: UntrustedLimits;
   /** Throttles the bytes of a response to the bandwidth limit for peers; absent: unlimited. */
   readonly slowed?: (bytes: AsyncIterable<Uint8Array>, signal: AbortSignal) => AsyncIterable<Uint8Array>;
+}
+
+/** Notes for the records of takedowns that a policy or a plain peer gets files. @param caller - see `asDownloader` */
+export async function noteHolder(caller: Caller, collections: Iterable<string>, options: SyncRoutesOptions) {
+  if (caller.kind !== "peer" || caller.forgetsSource) return;
+  for (const collection of new Set(collections)) await options.sources?.holders.note(caller, collection);
 }
 
 /** Rejects all requests of a scope if the node lacks the `store` capability. */

@@ -31,6 +31,7 @@ import { blobRoute } from "./blob.ts";
 import { fileIndexRoute } from "./file-index.ts";
 import { fileSelectionRoutes } from "./file-selection.ts";
 import { reconcileRoute } from "./reconcile.ts";
+import { sourceRoutes } from "./sources.ts";
 import { requireStore, type SyncRoutesOptions } from "./sync-options.ts";
 
 const AccessReply = Type.Union([Type.Literal("Public"), Type.Literal("Federation"), Type.Literal("Private")]);
@@ -41,6 +42,7 @@ const CollectionsReply = Type.Object({
       description: "Collections that restrictions keep the caller's policies from copying",
     }),
   ),
+  names_sources: Type.Optional(Type.Boolean({ description: "It answers `/sync/sources` and `/sync/withheld`" })),
 });
 const ChangesQuery = Type.Object(
   {
@@ -72,6 +74,7 @@ const OfferBody = Type.Object({
   collection: Type.Optional(CollectionName),
   have: Type.Array(Type.String({ pattern: "^(sha256:)?[0-9a-f]{64}$" })),
   cursor: Type.Optional(Type.Union([Type.String({ maxLength: 256 }), Type.Null()])),
+  withheld: Type.Optional(Type.Boolean({ description: "What the caller allows for copies has changed" })),
 });
 const OfferReply = Type.Object({ want: Type.Array(Hash), cursor: Type.String() });
 
@@ -84,6 +87,9 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
   await app.register(fileSelectionRoutes, { ...options, collectionFor: copyable });
   await app.register(fileIndexRoute, { ...options, collectionFor: copyable });
   await app.register(stopNoticeRoute, options);
+  const { sources } = options;
+  const reader = (request: FastifyRequest) => listReader(request, options);
+  if (sources) await app.register(sourceRoutes, { ...options, sources, collectionFor: copyable, listReader: reader });
 
   app.get(
     `${FEDERATION_PATH}/collections`,
@@ -98,10 +104,10 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
     (request) => {
       const caller = listReader(request, options);
       access.requireOpen(caller);
-      const listed = access.allDownloadable(caller).filter(({ name }) => !access.isUnlisted(caller, name));
+      const listed = access.allOffered(caller).filter(({ name }) => !access.isUnlisted(caller, name));
       const collections = listed.map(({ name, access: who }) => ({ name, access: who }));
       const restricted = caller.kind === "peer" ? [...(options.stopped?.withheldFrom(caller) ?? [])] : [];
-      return restricted.length === 0 ? { collections } : { collections, restricted };
+      return { collections, ...(restricted.length > 0 && { restricted }), ...(sources && { names_sources: true }) };
     },
   );
 
@@ -118,7 +124,7 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
     (request) => {
       const collection = copyable(request, request.query.collection);
       options.stopped?.listed(callerOf(request), collection.name);
-      return changes(request.query, collection, { options, signal: requestSignal(request) });
+      return changes(request.query, collection, { options, caller: callerOf(request), signal: requestSignal(request) });
     },
   );
 
@@ -135,9 +141,10 @@ export const syncRoutes: FastifyPluginAsyncTypebox<SyncRoutesOptions> = async (a
       },
     },
     async (request) => {
-      listReader(request, options);
+      const caller = listReader(request, options);
       const { body } = request;
-      const want = await wanted(callerOf(request), body, options, requestSignal(request));
+      if (body.withheld && caller.kind === "peer") sources?.follower.peerChanged(caller.nodeId, body.collection);
+      const want = await wanted(caller, body, options, requestSignal(request));
       return { want: [...want], cursor: body.cursor ?? "" };
     },
   );
@@ -184,7 +191,11 @@ function collectionFor(caller: Caller, name: string, access: AccessPolicy): Coll
 async function changes(
   query: { readonly since?: string; readonly limit: number },
   { name }: CollectionConfig,
-  { options, signal }: { readonly options: SyncRoutesOptions; readonly signal: AbortSignal },
+  {
+    options,
+    caller,
+    signal,
+  }: { readonly options: SyncRoutesOptions; readonly caller: Caller; readonly signal: AbortSignal },
 ) {
   const since = query.since === undefined ? undefined : parseCursor(query.since);
   const requested = { after: since?.seq ?? 0, epoch: since?.epoch, limit: query.limit };
@@ -198,6 +209,8 @@ async function changes(
   const withdrawn = page.withdrawn.map(
     ({ sequence, hash }): WithdrawnChange => ({ seq: sequence, op: "withdrawn", hash }),
   );
+  const hashes = page.blobs.map(({ hash }) => hash);
+  const nameless = await options.policyCopies.withheldFrom(caller, name, hashes, signal);
   const have = page.blobs.map(
     ({ sequence, hash, size, filename, format, compression, createdSeconds = 0 }): Change => ({
       seq: sequence,
@@ -206,7 +219,7 @@ async function changes(
       size,
       t: createdSeconds,
       media: downloadHeaders({ hash, format, compression })["content-type"],
-      ...(filename === undefined ? {} : { filename }),
+      ...(filename === undefined || nameless.has(hash) ? {} : { filename }),
     }),
   );
   const items = [...have, ...withdrawn].sort((one, other) => one.seq - other.seq);
@@ -225,7 +238,7 @@ async function wanted(
     const detail = `send at most ${SYNC_LIMITS.items} hashes at once`;
     throw new HttpProblem("too-many-items", detail, { members: { limit: SYNC_LIMITS.items } });
   }
-  const name = collection ?? access.allDownloadable(caller)[0]?.name;
+  const name = collection ?? access.allOffered(caller)[0]?.name;
   if (caller.kind !== "peer" || name === undefined) return [];
   return offers.offered(caller.nodeId, { collection: name, hashes: [...new Set(have.map(bareHash))] }, signal);
 }

@@ -39,7 +39,8 @@ const ifAllowed = <V>(value: V, { federation }: FeatureNeeds) =>
 const SHOW: { readonly [K in SettingKind]: Show<K> } = {
   collections: (applying, { collectionList: collections }) => {
     // Nobody has set these members, or the collection's group has added to them.
-    const { enforcers: _a, placement: _b, publicNames: _c, custodians: _d, copies: _e, ...entry } = applying;
+    const { enforcers: _a, placement: _b, publicNames: _c, custodians: _d, copies: _e, ...rest } = applying;
+    const { copyReaders: _f, ...entry } = rest;
     const value = { ...entry, ...collections.namedCustody(applying) };
     if (collections.isReservedForHandover(value.name) || collections.stateOf(value.name).handover?.giving !== undefined)
       return { value, state: "changing" };

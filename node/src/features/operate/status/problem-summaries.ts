@@ -20,6 +20,8 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "holder-full": "cause",
   "holder-too-old": "cause",
   "consent-needed": "cause",
+  "copies-limit-access": "cause",
+  "copies-limit-peers": "cause",
   "group-not-joined": "cause",
   "group-member-waiting": "cause",
   "group-removal-unconfirmed": "cause",

@@ -90,7 +90,7 @@ export const collectionPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOption
       return sendPage(reply, (language) => filesPage({ ...head, files: undefined, next: undefined }, language));
     const page = await services.blobs.blobs(name, { limit: FILES, after }, deadlineSignal(request, deadlineMs));
     if (page === undefined) return reply.redirect(filesPath(name));
-    const rules = { access, withdrawnPages: services.withdrawnPages, signal: deadlineSignal(request, deadlineMs) };
+    const rules = { ...services, access, signal: deadlineSignal(request, deadlineMs) };
     const restricted = await restrictedFor(
       caller,
       name,

@@ -145,9 +145,8 @@ export class BatchFetch {
 
   /** Refuses the files beyond the quota of the collection, and returns the others. */
   async #withRoom(request: GroupRequest, outcomes: Outcomes, signal: AbortSignal): Promise<readonly DueItem[]> {
-    const { items, collection } = request;
-    const check = (sizeBytes: number) =>
-      this.#deps.intake.checkRoom(sizeBytes, { collection, origin: originOf(request), sizeBytes });
+    const { items, collection, origin = originOf(request) } = request;
+    const check = (sizeBytes: number) => this.#deps.intake.checkRoom(sizeBytes, { collection, origin, sizeBytes });
     try {
       if (items.length > 0) await check(items.reduce((sum, { size = 0 }) => sum + size, 0));
       return items;
@@ -185,7 +184,7 @@ export class BatchFetch {
     const taken = await intake.ingestSmallFiles(received, {
       collection,
       onlySound: policy.onlySound === true,
-      origin: originOf(request),
+      origin: request.origin ?? originOf(request),
     });
     for (const item of allowed) {
       const outcome = this.#outcomeOf(taken.get(item.hash), request, item, signal);

@@ -14,6 +14,7 @@ import type { Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { Change, CollectionAccess } from "../../../protocol/sync-messages.ts";
 import { SyncError } from "../errors.ts";
 import type { CopyCounts } from "../replication/placement.ts";
+import type { CopyChooser } from "../sources/choose-copies.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
 import { classifyHashes } from "../target/read-list.ts";
 import type { ExposedFiles } from "./exposed-files.ts";
@@ -25,6 +26,7 @@ export interface DryRunsParts {
   readonly lists: Pick<PeerLists, "collections" | "pages">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly exposed: ExposedFiles;
+  readonly chooser: Pick<CopyChooser, "choose">;
   /** The access level of a collection of this node. */
   readonly accessOf: (collection: string) => CollectionAccess;
   /** Larger files are never copied. */
@@ -128,7 +130,8 @@ export class DryRuns implements PolicyRunner {
   }
 
   /** Files of the peer that a real run would fetch. */
-  async *#missing({ peer, collection, policy }: PlannedTarget, signal: AbortSignal): AsyncGenerator<Change> {
+  async *#missing(planned: PlannedTarget, signal: AbortSignal): AsyncGenerator<Change> {
+    const { peer, collection, policy } = planned;
     const { lists, holdings, accessOf, maxBytes } = this.#parts;
     const offered = await lists.collections(peer);
     // This peer has no list API. A real run copies what it announces, which cannot be known in advance.
@@ -142,7 +145,10 @@ export class DryRuns implements PolicyRunner {
       const hashes = small.map(({ hash }) => hash);
       const wanted = new Set((await classifyHashes({ holdings, collection }, hashes, signal)).wanted);
       const exposed = await this.#parts.exposed(collection, [...wanted], signal);
-      yield* small.filter(({ hash }) => wanted.has(hash) && !exposed.has(hash));
+      const choices = await this.#parts.chooser.choose(planned, [...wanted], signal);
+      yield* small.filter(
+        ({ hash }) => wanted.has(hash) && !exposed.has(hash) && typeof choices.get(hash) === "object",
+      );
     }
   }
 }

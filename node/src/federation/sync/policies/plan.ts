@@ -49,7 +49,6 @@ export interface PlanInput {
  */
 export function planTargets({ document, nodeId, collections, mirrors = [] }: PlanInput): readonly PlannedTarget[] {
   const suspended = new Set(document.peers.filter(({ suspend }) => suspend === true).map((peer) => peer.nodeID));
-  const everyone = document.peers.filter(({ roles }) => roles?.includes("store") ?? true).map((peer) => peer.nodeID);
   const names = collections.filter(({ mirror }) => mirror === undefined).map(({ name }) => name);
   const planned = new Map(
     mirrors
@@ -58,7 +57,7 @@ export function planTargets({ document, nodeId, collections, mirrors = [] }: Pla
       .map((target) => [targetKey(target.peer, target.collection), target]),
   );
   for (const policy of document.policies) {
-    const peers = (policy.peers ?? everyone).filter((peer) => peer !== nodeId && !suspended.has(peer));
+    const peers = selectedPeers(policy, document.peers).filter((peer) => peer !== nodeId && !suspended.has(peer));
     for (const peer of peers) {
       for (const collection of names.filter((name) => matches(policy, name))) {
         const key = targetKey(peer, collection);
@@ -68,6 +67,11 @@ export function planTargets({ document, nodeId, collections, mirrors = [] }: Pla
     }
   }
   return [...planned.values()];
+}
+
+/** Their node ids, also of suspended ones. */
+export function selectedPeers(policy: PolicyEntry, peers: FederationDocument["peers"]): readonly string[] {
+  return policy.peers ?? peers.filter(({ roles }) => roles?.includes("store") ?? true).map(({ nodeID }) => nodeID);
 }
 
 /** New versions of the record and announcements start runs, so the interval only covers missed ones. */

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { RepairFile } from "../../../archive/integrity/repair-files.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
+import { type PeerCall, type PeerCalls, withHeaders } from "../../peers/peer-calls.ts";
 import { isPeerFault } from "../errors.ts";
 import { type RepairDeps, repairFromPeer } from "./repair-from-peer.ts";
 
@@ -10,6 +11,9 @@ export interface RepairSources extends RepairDeps {
   readonly folder: string;
   /** Node ids of peers that may hold the file, best first. */
   readonly peers: (hash: string, signal: AbortSignal) => Promise<readonly string[]>;
+  /** For the requests for a file. */
+  readonly headersOf?: (hash: string) => Promise<PeerCall["headers"]>;
+  readonly calls: PeerCalls;
   /** Switches a file to being read from the bucket. @returns false if the bucket has no intact copy */
   readonly fromBucket: RepairFile;
   /** Keeps policies from fetching the file at the same time. @returns `undefined` if one is fetching it */
@@ -37,10 +41,11 @@ async function repairFromPeers(
 ): Promise<boolean> {
   const { folder, logger } = sources;
   const { hash } = file;
+  const deps = { ...sources, calls: withHeaders(sources.calls, await sources.headersOf?.(hash)) };
   for (const peer of (await sources.peers(hash, signal)).filter((one) => !offline.has(one))) {
     try {
       using _slot = await sources.slot(peer, signal);
-      const fetched = await repairFromPeer(sources, { ...file, peer, copy: join(folder, `${hash}.mended`) }, signal);
+      const fetched = await repairFromPeer(deps, { ...file, peer, copy: join(folder, `${hash}.mended`) }, signal);
       if (fetched !== undefined) logger.warn({ hash, peer, fetched }, "repaired a damaged file from a peer");
       return fetched !== undefined;
     } catch (error) {

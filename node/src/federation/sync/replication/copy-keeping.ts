@@ -37,6 +37,7 @@ export interface CopyKeepingParts {
     readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly history: Pick<FileHistory, "states" | "readmit">;
+    readonly policyCopies: Pick<ArchiveServices["policyCopies"], "own">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "list" | "write">;
   };
   readonly store: Pick<WantedStore, "call" | "exists">;
@@ -215,8 +216,8 @@ export class CopyKeeping {
   }
 
   /**
-   * Wraps the services for uploads, crawls and sources. Files ingested through them are owned by this archive and are
-   * never freed by a policy, even if a policy had copied them earlier.
+   * Wraps the services for uploads, crawls and sources. Files ingested through them are owned by this archive: they
+   * follow no source and are never freed by a policy, even if a policy had copied them earlier.
    */
   owning({
     uploads,
@@ -243,7 +244,9 @@ export class CopyKeeping {
     const files: readonly IngestReceipt[] = "files" in receipt ? receipt.files : [receipt];
     // Only files that already existed can be known to policies.
     const hashes = files.flatMap(({ hash, created }) => (created ? [] : hash));
-    if (hashes.length > 0 && store.exists) await store.call("own", { collection, hashes });
+    if (hashes.length === 0) return receipt;
+    await this.#parts.archive.policyCopies.own(collection, hashes);
+    if (store.exists) await store.call("own", { collection, hashes });
     return receipt;
   }
 

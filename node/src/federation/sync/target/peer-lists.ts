@@ -3,6 +3,7 @@ import type { Static, TSchema } from "typebox";
 import Value from "typebox/value";
 import type { RevisitTarget } from "../../../archive/services/file-selection.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
+import { COPY_SOURCES, type SourcesResponse, SourcesResponseSchema } from "../../../protocol/copy-sources.ts";
 import {
   FILE_SELECTION,
   OriginalsResponseSchema,
@@ -43,6 +44,7 @@ export type PeerCollections = ReadonlyMap<string, CollectionAccess> | undefined;
 interface Offered {
   readonly collections: PeerCollections;
   readonly restricted: ReadonlySet<string>;
+  readonly namesSources: boolean;
 }
 
 interface Selection {
@@ -187,16 +189,35 @@ export class PeerLists {
     return revisits.map((_target, at) => files[at] ?? undefined);
   }
 
+  /** The archives that first had the files. @throws as `select` */
+  async sources(
+    peer: string,
+    collection: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ): Promise<SourcesResponse> {
+    const found: SourcesResponse = { sources: [], withheld: [] };
+    for (let at = 0; at < hashes.length; at += COPY_SOURCES.files) {
+      const body = { collection, hashes: hashes.slice(at, at + COPY_SOURCES.files) };
+      const call = { path: COPY_SOURCES.sourcesPath, body };
+      const { sources, withheld } = await this.#ask(peer, call, SourcesResponseSchema, signal, SYNC_LIMITS.pageBytes);
+      found.sources.push(...sources);
+      found.withheld.push(...withheld);
+    }
+    return found;
+  }
+
   async #ask<S extends TSchema>(
     peer: string,
     call: { readonly path: string; readonly body: object },
     schema: S,
     signal: AbortSignal,
+    maxBytes: number = FILE_SELECTION.responseBytes,
   ): Promise<Static<S>> {
     const { status, headers, body } = await this.#calls.json(
       peer,
       { method: "POST", ...call, isSlow: true },
-      { maxBytes: FILE_SELECTION.responseBytes, signal: anySignal([signal, AbortSignal.timeout(SEARCH_MS)]) },
+      { maxBytes, signal: anySignal([signal, AbortSignal.timeout(SEARCH_MS)]) },
     );
     if (status !== 200) throw statusError(status, headers["retry-after"]);
     if (!Value.Check(schema, body)) throw badList(schema, body);
@@ -212,13 +233,14 @@ export class PeerLists {
         signal: anySignal([this.#lifetime, AbortSignal.timeout(LIST_MS)]),
       },
     );
-    if (status === 404) return { collections: undefined, restricted: new Set() };
+    if (status === 404) return { collections: undefined, restricted: new Set(), namesSources: false };
     if (status !== 200) throw statusError(status, headers["retry-after"]);
     if (!Value.Check(CollectionsResponseSchema, body)) throw badList(CollectionsResponseSchema, body);
-    const { collections, restricted }: CollectionsResponse = body;
+    const { collections, restricted, names_sources: namesSources = false }: CollectionsResponse = body;
     return {
       collections: new Map(collections.map(({ name, access }) => [name, access])),
       restricted: new Set(restricted),
+      namesSources,
     };
   }
 }

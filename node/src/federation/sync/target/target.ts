@@ -34,6 +34,9 @@ import type { Inventories } from "../reconcile/inventories.ts";
 import { type PlacedFilesParts, type PlaceFiles, reviewStandingBy } from "../replication/placed-files.ts";
 import type { Restorable } from "../replication/restorable.ts";
 import type { ReportedTarget } from "../report.ts";
+import type { Taken } from "../sources/choose-copies.ts";
+import type { Sources } from "../sources/create-sources.ts";
+import { PolicyPass, type SourcedItem } from "../sources/policy-pass.ts";
 import { type DueItem, MAX_WANTED, type NewItem, type StoredPair } from "../wanted/calls.ts";
 import type { WantedStore } from "../wanted/store.ts";
 import type { ComparisonPlan } from "./comparison-plan.ts";
@@ -63,6 +66,7 @@ export interface TargetDeps {
   readonly store: Pick<WantedStore, "call">;
   readonly restorable: Restorable;
   readonly lists: PeerLists;
+  readonly sources: Pick<Sources, "chooser" | "follower">;
   readonly holdings: Pick<HoldingQueries, "heldOf" | "withdrawnOf">;
   readonly items: ItemFetch;
   readonly small: BatchFetch;
@@ -149,6 +153,8 @@ export class Target implements ReportedTarget {
   /** The version of a mirror's record that the last pass used. */
   #recordVersion: number | undefined;
   #restrictions: string | undefined;
+  /** The version of the sources that a policy takes, as of its last run. */
+  #selection: string | undefined;
   /** When a blocked target of a mirror counts the files that came from other sources; `undefined` if none came. */
   #arrivalsDueMs: number | undefined;
   #failures = 0;
@@ -514,21 +520,25 @@ export class Target implements ReportedTarget {
     return counts && ((items) => this.#deps.place(collection, items, counts));
   }
 
-  /** The due files that this node should copy. */
-  #dueFiles(signal: AbortSignal): DueFiles {
-    const { nowMs, random } = this.#deps;
-    const { mirror } = this.planned;
-    const files = this.#files;
+  /** @returns a function that returns the next files which this node should copy with one request */
+  #dueFiles(signal: AbortSignal): () => Promise<readonly SourcedItem[]> {
+    const { nowMs, random, holdings, sources } = this.#deps;
+    const { planned } = this;
+    const { mirror } = planned;
     const byCopies = this.#byCopies;
-    if (mirror === undefined) return new DueFiles({ files, decide: byCopies, nowMs, random });
-    const parts = { ...this.#deps, ...this.planned, mirror, byCopies };
+    const pass = new PolicyPass({ planned, chooser: sources.chooser, holdings, byCopies });
+    const choose = (items: readonly DueItem[]) =>
+      mirror === undefined
+        ? pass.decide(items, signal)
+        : chooseMirrorFiles({ ...this.#deps, ...planned, mirror, byCopies }, items, signal);
     const decide = (items: readonly DueItem[]) =>
-      chooseMirrorFiles(parts, items, signal).catch((error: unknown) => {
+      choose(items).catch((error: unknown) => {
         if (error instanceof StorageError) throw error;
         if (!signal.aborted) this.#listCannotBeRead(error);
         return undefined;
       });
-    return new DueFiles({ files, decide, nowMs, random });
+    const due = new DueFiles({ files: this.#files, decide, nowMs, random });
+    return async () => pass.withSources(await due.next(this.#isGrouped));
   }
 
   #listCannotBeRead(error: unknown): void {
@@ -563,6 +573,7 @@ export class Target implements ReportedTarget {
     try {
       await this.#checkAccess();
       if (this.#hasFeed === true && this.#isOffered) await this.#readList(signal);
+      await this.#followSources(signal);
       this.#listFailed = this.#blocked === "refused";
       // A peer that serves lists but no files is still failing, so its failure count is kept.
       if (this.#files.missing === 0) this.#failures = 0;
@@ -574,6 +585,17 @@ export class Target implements ReportedTarget {
     }
     this.#hasEnded = true;
     this.#deps.ran(this.#listFailed ? "failed" : this.#files.awaited === 0 ? "synced" : "incomplete");
+  }
+
+  /** After the list was read, so that no listed file arrives under older terms than its own. */
+  async #followSources(signal: AbortSignal): Promise<void> {
+    const { lists, sources } = this.#deps;
+    const { peer, collection, policy, mirror } = this.planned;
+    if (mirror !== undefined) return;
+    const selection = sources.chooser.versionOf(policy);
+    if (selection !== this.#selection) await this.#files.recheck("not-selected");
+    this.#selection = selection;
+    if ((await lists.offered(peer)).namesSources) await sources.follower.follow(collection, peer, signal);
   }
 
   /** Files left by an earlier run continue between scheduled runs, but only after access has been checked. */
@@ -636,9 +658,9 @@ export class Target implements ReportedTarget {
   async #fetchDue(signal: AbortSignal): Promise<void> {
     const running = new Set<Promise<unknown>>();
     const failures: unknown[] = [];
-    const due = this.#dueFiles(signal);
+    const nextDue = this.#dueFiles(signal);
     while (!signal.aborted && this.#mayFetch && this.#isDamageCounted && failures.length === 0) {
-      const group = this.#clock.mayBegin(running.size) ? await due.next(this.#isGrouped) : [];
+      const group = this.#clock.mayBegin(running.size) ? await nextDue() : [];
       if (group.length === 0 && running.size === 0) break;
       if (group.length === 0) {
         await Promise.race(running);
@@ -659,9 +681,13 @@ export class Target implements ReportedTarget {
     return policy.sameName === undefined && this.#deps.small.supportsBatches(peer);
   }
 
-  async #fetchGroup(group: readonly DueItem[], signal: AbortSignal): Promise<void> {
+  async #fetchGroup(group: readonly SourcedItem[], signal: AbortSignal): Promise<void> {
     using _running = this.#deps.meter.begin();
-    const outcomes = await this.#outcomes(group, signal);
+    const bySource = await Array.fromAsync(
+      Map.groupBy(group, (item) => item.taken),
+      ([taken, items]) => this.#outcomes(items, taken, signal),
+    );
+    const outcomes = new Map(bySource.flatMap((some) => [...some]));
     for (const { hash } of group) this.#active.delete(hash);
     const kinds = Map.groupBy(group, ({ hash }) => outcomes.get(hash)?.kind ?? "later");
     const held = kinds.get("held") ?? [];
@@ -706,16 +732,22 @@ export class Target implements ReportedTarget {
   }
 
   /** The outcome of each file, by hash. */
-  async #outcomes(group: readonly DueItem[], signal: AbortSignal): Promise<ReadonlyMap<string, ItemOutcome>> {
-    const { items, small, accessOf } = this.#deps;
+  async #outcomes(
+    group: readonly DueItem[],
+    taken: Taken | undefined,
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, ItemOutcome>> {
+    const { items, small, accessOf, sources } = this.#deps;
     const { planned, maxBytes, throttle } = this;
     const headers = planned.mirror === undefined ? { [COPY_ACCESS_HEADER]: accessOf(planned.collection) } : {};
-    const request = { ...planned, headers, maxBytes, throttle, mayStore: this.#mayStore };
+    const mayStore = () => (planned.mirror ?? taken) !== undefined && this.#mayStore();
+    const request = { ...planned, headers, maxBytes, throttle, mayStore, ...(taken && { origin: taken.origin }) };
+    using _source = taken?.arrival && (await sources.follower.arriving(taken.arrival));
     const phase = ({ hash, reason }: DueItem, now: "transferring" | "verifying"): void => {
       this.#active.set(hash, { storedReason: reason, phase: now, bytes: this.#active.get(hash)?.bytes ?? 0 });
     };
     const [item] = group;
-    if (item === undefined || group.length > 1) return small.fetch({ ...request, items: group }, phase, signal);
+    if (item === undefined || group.length > 1) return await small.fetch({ ...request, items: group }, phase, signal);
     const progress = (bytes: number): void => {
       const at = this.#active.get(item.hash);
       if (at !== undefined) at.bytes = bytes;

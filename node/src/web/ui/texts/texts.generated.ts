@@ -3259,6 +3259,15 @@ export interface Texts {
     readonly create: string;
     readonly save: string;
     readonly remove: string;
+    readonly sources: {
+      readonly copiesOf: (source: string, collection: string) => string;
+      readonly restricted: string;
+      readonly narrowed: (title: string, source: string) => string;
+      readonly narrowedFollows: string;
+      readonly overrule: string;
+      readonly unnamed: (count: number, names: string) => string;
+      readonly unnamedStep: string;
+    };
     readonly noPeers: string;
     readonly ownCollections: string;
     readonly groups: {
@@ -4559,6 +4568,7 @@ export interface Texts {
       readonly file: string;
       readonly moreFiles: (more: number) => string;
       readonly confirmation: (name: string) => string;
+      readonly overruled: (name: string) => string;
       readonly consent: (name: string) => string;
       readonly backups: string;
       readonly lifted: string;
@@ -4587,6 +4597,7 @@ export interface Texts {
     readonly holders: {
       readonly heading: string;
       readonly hidden: string;
+      readonly overruled: string;
       readonly "reportedly-erased": string;
       readonly lifted: string;
       readonly unknown: string;

@@ -50,6 +50,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       previewGain: unasked,
       restrictedOf: unasked,
       mayHavePages: unasked,
+      mayHaveCaptures: unasked,
       attachedRanges: unasked,
       withHiddenAttachments: unasked,
       withHiddenCaptures: unasked,

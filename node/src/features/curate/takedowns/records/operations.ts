@@ -22,6 +22,7 @@ const operation = operationsWith<FeatureNeeds>();
 
 const BUCKET_SEARCH_MS = 20_000;
 
+type Holder = TakedownRecord["holders"][number];
 type Named = Pick<TakedownItem, "collection" | "id">;
 
 interface Found {
@@ -147,13 +148,23 @@ async function holdersOf(needs: FeatureNeeds, collection: string, all: readonly 
   const isUntold = holders.length > 0 && (await hasUntoldRecords(needs, items, signal));
   // Only this archive knows to which page the orphans of an earlier erasure belong.
   const isUnconfirmed = items.some(({ erasure }) => erasure?.obstacles.some(({ kind }) => kind === "unconfirmed"));
-  return holders.map(({ nodeId, name, role, state }): TakedownRecord["holders"][number] => {
+  const ofMirrors = holders.map(({ nodeId, name, role, state }): Holder => {
     const mayShow =
       isUntold && state !== "closed" && (isUnconfirmed || !collectionHolders.findsAttachments({ nodeId, role }));
     if (!isFollowed || state === "not-confirmed" || mayShow) return { collection, nodeId, name, state: "unknown" };
     const isErased = isErasedHere && state === "confirmed" && collectionHolders.keepsNoWithdrawn(collection, nodeId);
     return { collection, nodeId, name, state: isErased ? "reportedly-erased" : "hidden" };
   });
+  const ofPolicies = (await needs.policyProgress.sources.holders.list(collection, signal)).map(
+    ({ nodeId, report }): Holder => {
+      const named = { collection, nodeId, name: needs.federation.names.of(nodeId) };
+      if (items.length === 0 || report === undefined) return { ...named, state: "unknown" };
+      if (report.overruled) return { ...named, state: "overruled" };
+      return { ...named, state: isErasedHere && !report.keeps ? "reportedly-erased" : "hidden" };
+    },
+  );
+  // A policy can have become a mirror.
+  return [...ofMirrors, ...ofPolicies.filter(({ nodeId }) => !holders.some((one) => one.nodeId === nodeId))];
 }
 
 async function backupsOf(

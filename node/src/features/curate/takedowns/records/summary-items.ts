@@ -65,6 +65,7 @@ export function waitsSection({ items, holders, backups }: TakedownRecord, langua
   const ofHolder = ({ name, collection, state }: TakedownRecord["holders"][number]) => {
     const own = standing.filter((item) => item.collection === collection);
     if (own.length > 0 && state === "unknown") return t.confirmation(name);
+    if (own.length > 0 && state === "overruled") return t.overruled(name);
     // Beside a page that is only hidden, the record does not tell whether a holder has erased the others.
     return own.length > 0 && state === "hidden" && own.every((item) => item.state === "erased") ? t.consent(name) : [];
   };

@@ -1,0 +1,75 @@
+/** Tells the files that policies have copied from the archive's own, and which of them a peer may not have. */
+import type { Caller } from "../caller.ts";
+import type { CaptureIndex } from "../catalog/capture-index.ts";
+import { OWN_COPY, type PolicyCopyReads } from "../catalog/policy-copies.ts";
+import type { CollectionList } from "../collections/collection-list.ts";
+import type { EditService } from "../edits/edits.ts";
+import { storedName } from "../history/stored-names.ts";
+import { allowedBy, type CopySources, NO_TERMS, restricts, type SourceName, type SourceTerms } from "./copy-sources.ts";
+
+type Read<K extends keyof PolicyCopyReads> = (
+  input: Parameters<PolicyCopyReads[K]>[0],
+  signal?: AbortSignal,
+) => Promise<ReturnType<PolicyCopyReads[K]>>;
+
+export interface PolicyCopiesParts {
+  readonly index: Pick<CaptureIndex, "read">;
+  readonly edits: Pick<EditService, "write" | "presentId">;
+  readonly collectionList: Pick<CollectionList, "all" | "overrides">;
+}
+
+export class PolicyCopies {
+  readonly sources: CopySources;
+  readonly #parts: PolicyCopiesParts;
+
+  constructor(parts: PolicyCopiesParts) {
+    this.#parts = parts;
+    this.sources = parts.collectionList.overrides.sources;
+  }
+
+  readonly sourcesIn: Read<"sourcesIn"> = (...asked) => this.#parts.index.read("sourcesIn", ...asked);
+  readonly copiesOf: Read<"copiesOf"> = (...asked) => this.#parts.index.read("copiesOf", ...asked);
+  readonly sourcesOf: Read<"sourcesOf"> = (...asked) => this.#parts.index.read("sourcesOf", ...asked);
+  readonly pagesToHide: Read<"pagesToHide"> = (...asked) => this.#parts.index.read("pagesToHide", ...asked);
+
+  /** Those in the trash of the collection. */
+  trashedOf(...[input, signal]: Parameters<Read<"copiesOf">>): ReturnType<Read<"copiesOf">> {
+    return this.copiesOf({ ...input, collection: storedName(input.collection, "trash") }, signal);
+  }
+
+  /** Copies whose source has no entry count as having arrived under the present level of their collection. */
+  termsOf(name: SourceName): SourceTerms {
+    const { access } = this.#parts.collectionList.all().find((one) => one.name === name.collection) ?? {};
+    return this.sources.get(name) ?? { ...NO_TERMS, isRestricted: access !== "Public", isAssumed: true, isShown: true };
+  }
+
+  /** Returns those of the files that are restricted copies which their sources do not allow for the caller. */
+  async withheldFrom(
+    caller: Caller,
+    collection: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlySet<string>> {
+    const { collectionList, edits } = this.#parts;
+    const entry = collectionList.all().find(({ name }) => name === collection);
+    // A mirror has its owner's rules, and a public collection shows no restricted copies.
+    if (caller.kind !== "peer" || entry?.mirror !== undefined || entry?.access === "Public") return new Set();
+    const bySource = Map.groupBy(await this.sourcesOf({ collection, hashes }, signal), ([, source]) => source);
+    const isAllowed = (source: string): boolean => {
+      const terms = this.termsOf({ collection, source });
+      const partners = caller.forgetsSource ? [] : terms.partners;
+      return !restricts(terms) || allowedBy({ source, partners }, edits.presentId).has(caller.nodeId);
+    };
+    const withheld = [...bySource].flatMap(([source, files]) =>
+      source === undefined || isAllowed(source) ? [] : files,
+    );
+    return new Set(withheld.map(([hash]) => hash));
+  }
+
+  /** Notes that this archive has collected the files itself. @throws {StorageError} */
+  async own(collection: string, hashes: readonly string[]): Promise<void> {
+    const copies = [...(await this.sourcesOf({ collection, hashes }))].filter(([, source]) => source !== undefined);
+    const marks = copies.map(([hash]) => ({ kind: OWN_COPY, key: `${collection}/${hash}`, value: true, collection }));
+    if (marks.length > 0) await this.#parts.edits.write(...marks.map((mark) => ({ ...mark, author: "" })));
+  }
+}

@@ -1,0 +1,64 @@
+/** The note that a holder keeps for each file of which a source withholds something. Pure. */
+import { isDeepStrictEqual } from "node:util";
+import Type, { type Static } from "typebox";
+import type { OneCapture } from "../../../archive/catalog/policy-copies.ts";
+import { type SourceName, sourceKey } from "../../../archive/copies/copy-sources.ts";
+import type { NewEdit } from "../../../archive/edits/edits.ts";
+import type { FileState } from "../../../archive/history/file-state.ts";
+import { withdrawalId } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import { lazyValidator } from "../../../platform/lazy-validator.ts";
+
+/** The key is that of the source, and the hash of the file. */
+export const WITHHELD_COPY = "withheld-copy";
+
+const NoteSchema = Type.Object({
+  /** `hiding`: it may not be in the trash yet. */
+  whole: Type.Optional(Type.Enum(["hiding", "withheld", "lifted"])),
+  /** The ids of page withdrawals. */
+  pages: Type.Array(Type.String()),
+  liftedPages: Type.Array(Type.String()),
+});
+export type Note = Static<typeof NoteSchema>;
+export const isNote = lazyValidator(NoteSchema);
+export const NO_NOTE: Note = { pages: [], liftedPages: [] };
+
+/** What a source says about a file: that it is withheld, or which of its captures are. */
+export interface Verdict {
+  readonly hash: string;
+  readonly hidden: readonly OneCapture[] | "whole";
+  /** Whatever else was hidden may be shown again. */
+  readonly isComplete: boolean;
+}
+
+export const isInTrash = ({ withdrawal, kept }: FileState): boolean =>
+  withdrawal?.by === "owner" && kept.trash !== undefined;
+
+export function noteAfter(before: Note, { hidden, isComplete }: Verdict): Note {
+  if (hidden === "whole") return { ...before, whole: before.whole === "withheld" ? "withheld" : "hiding" };
+  const pages = new Set([...hidden.map(withdrawalId), ...(isComplete ? [] : before.pages)]);
+  const liftedPages = new Set([...before.liftedPages, ...before.pages]).difference(pages);
+  const whole = before.whole !== undefined && isComplete ? "lifted" : before.whole;
+  return { ...(whole && { whole }), pages: [...pages], liftedPages: [...liftedPages] };
+}
+
+/** Without the liftings that have nothing left to show. @param isHidden - whether a page is withdrawn for a source */
+export function noteLeft(note: Note, file: FileState, isHidden: (page: string) => boolean): Note {
+  const liftedPages = note.liftedPages.filter(isHidden);
+  if (!file.hasBytes && liftedPages.length === 0) return NO_NOTE;
+  const whole = note.whole === "lifted" && !isInTrash(file) ? undefined : note.whole;
+  return { ...(whole && { whole }), pages: note.pages, liftedPages };
+}
+
+/** What the source has last said about a file. The note of an erased one is gone. */
+export function lastWord(note: Note | undefined, file: FileState): "offered" | "partly" | "withheld" | "unknown" {
+  if (note === undefined) return file.isHeld ? "offered" : file.withdrawal?.by === "owner" ? "withheld" : "unknown";
+  if (note.whole !== undefined && note.whole !== "lifted") return "withheld";
+  return note.pages.length > 0 ? "partly" : "offered";
+}
+
+/** @returns nothing if the note stays the same */
+export function noteEdits(name: SourceName, hash: string, before: Note, after: Note): readonly NewEdit[] {
+  if (isDeepStrictEqual(before, after)) return [];
+  const value = isDeepStrictEqual(after, NO_NOTE) ? null : after;
+  return [{ kind: WITHHELD_COPY, key: `${sourceKey(name)}/${hash}`, value, collection: name.collection, author: "" }];
+}
