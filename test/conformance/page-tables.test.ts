@@ -28,6 +28,7 @@ import {
   CopyListsResponseSchema,
   VerificationSchema,
 } from "../../node/src/protocol/copy-lists.ts";
+import { FileSourceSchema, WithheldRequestSchema, WithheldResponseSchema } from "../../node/src/protocol/copy-sources.ts";
 import { CoverageRequestSchema, CoverageResponseSchema } from "../../node/src/protocol/coverage-messages.ts";
 import { WaitResponseSchema } from "../../node/src/protocol/document-messages.ts";
 import { FileIndexPageSchema, IndexedCaptureSchema } from "../../node/src/protocol/file-index.ts";
@@ -108,6 +109,9 @@ const MESSAGES: Readonly<Record<string, TSchema>> = {
   selection: SelectRequestSchema,
   originals: OriginalsRequestSchema,
   "stop notice": StopNoticeSchema,
+  "file source": FileSourceSchema,
+  "withheld request": WithheldRequestSchema,
+  "withheld response": WithheldResponseSchema,
   "piece list": SignedPieceListSchema,
   availability: AvailabilitySchema,
   audit: AuditRequestSchema,
