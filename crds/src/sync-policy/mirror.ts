@@ -41,6 +41,13 @@ export const MIRROR_RULES: readonly CelRule[] = [
     fieldPath: ".limits",
     reason: "FieldValueForbidden",
   }),
+  cel({
+    id: "mirror-without-include-copies",
+    rule: "!has(self.mirror) || !has(self.includeCopies)",
+    message: "a mirror follows the collection as its owner offers it: remove includeCopies",
+    fieldPath: ".includeCopies",
+    reason: "FieldValueForbidden",
+  }),
 ];
 
 const flag = (description: string) => boolean({ description, absent: "false." });

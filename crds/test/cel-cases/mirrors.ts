@@ -50,6 +50,17 @@ export const MIRROR_CASES: Readonly<Record<string, RuleCases>> = {
     accepts: [{ why: "bandwidth", spec: mirror({}, { limits: { bandwidth: "10Mi" } }) }],
     refuses: [{ why: "a quota", spec: mirror({}, { limits: { dailyQuota: "1Gi" } }) }],
   },
+  "mirror-without-include-copies": {
+    kind: "SyncPolicy",
+    accepts: [
+      { why: "a mirror", spec: mirror() },
+      { why: "a policy", spec: { nodeSelector: {}, peerSelector: {}, interval: "1h", includeCopies: true } },
+    ],
+    refuses: [
+      { why: "true", spec: mirror({}, { includeCopies: true }) },
+      { why: "false", spec: mirror({}, { includeCopies: false }) },
+    ],
+  },
   "mirror-source-immutable": {
     kind: "SyncPolicy",
     accepts: [

@@ -316,3 +316,8 @@ test("a policy with an empty list of windows, which restricts nothing, becomes a
   expect(objects).toHaveLength(1);
   expect(objects[0]?.spec).not.toHaveProperty("windows");
 });
+
+test("a policy that takes copies becomes a SyncPolicy that does", () => {
+  const policy = { name: "pull", intervalSeconds: 300, includeCopies: true };
+  expect(exported([setting("policies", "pull", policy)]).objects).toMatchObject([{ spec: { includeCopies: true } }]);
+});

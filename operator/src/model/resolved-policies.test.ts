@@ -70,3 +70,11 @@ test("a policy with an empty list of windows is refused, and reaches no pod", ()
   expect(documentOf({ ...spec, windows: [] }).policies).toEqual([]);
   expect(refusalOf({ ...spec, windows: [] })?.message).toContain("spec.windows is empty");
 });
+
+test("includeCopies reaches the pods, also in a dry run, and is left out while it has its default", () => {
+  const spec = { peerSelector: {}, includeCopies: true };
+  expect(documentOf(spec).policies).toMatchObject([{ includeCopies: true }]);
+  expect(documentOf({ ...spec, mode: "DryRun" }).dryRuns).toMatchObject([{ includeCopies: true }]);
+  expect(documentOf({ ...spec, includeCopies: false })).toEqual(documentOf({ peerSelector: {} }));
+  expect(documentOf({ peerSelector: {} }).policies[0]).not.toHaveProperty("includeCopies");
+});

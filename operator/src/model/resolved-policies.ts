@@ -172,6 +172,7 @@ export function policyEntry(
     peers: from.toSorted(),
     ...(include !== undefined && { include: include.toSorted() }),
     ...(exclude.length > 0 && { exclude: exclude.toSorted() }),
+    ...(policy.object.spec.includeCopies === true && { includeCopies: true }),
     ...policy.timing,
     ...limitsOf(policy.object.spec),
   };

@@ -31,6 +31,8 @@ const POLICY_OPTIONS = {
     "Name or node id of a peer to copy from. Default: `all`, which skips peers without the role `store`.",
   "--collection NAME...": "Collection to copy. Default: every collection that both archives have.",
   "--exclude NAME...": "Collection that is never copied.",
+  "--include-copies BOOLEAN":
+    "`true`: also copy the peers' public copies of other archives' files, except those of a blocked archive. Default: `false`, which copies only what the peers collected themselves.",
   "--direction WORD":
     "`Pull` fetches missing files, `Announce` notifies the peers of new ones, `Both` does both. Default: `Pull`.",
   "--interval TIME": "Time between two runs, such as `30s`, `5m` or `1h`. Default: `5m`.",

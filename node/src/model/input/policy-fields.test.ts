@@ -9,6 +9,7 @@ const EVERYTHING: PolicySetting = {
   peers: [A, B],
   include: ["web", "news"],
   exclude: ["drafts"],
+  includeCopies: true,
   direction: "Both",
   dryRun: true,
   suspend: true,

@@ -130,6 +130,7 @@ const PEERS: Format<string[]> = { ...NODE_IDS, parse: (typed) => (typed === "all
 const isName = (name: string) => name.length <= NAME.maxLength && new RegExp(NAME.pattern).test(name);
 const COLLECTIONS = list(text("names of collections", isName), 64, /[\s,]/, ", ");
 const COPIES = integer(1, 100);
+const SWITCH = choice({ false: null, true: true });
 
 /** @param member - of the policy, and of the object in it if the value is nested */
 const field = <T>(format: Format<T>, ...member: readonly [keyof PolicySetting, string?]) => ({
@@ -141,9 +142,10 @@ const FIELDS = {
   peer: field(PEERS, "peers"),
   collection: field(COLLECTIONS, "include"),
   exclude: field(COLLECTIONS, "exclude"),
+  includeCopies: field(SWITCH, "includeCopies"),
   direction: field(choice({ ...Object.fromEntries(DIRECTIONS.map((one) => [one, one])), Pull: null }), "direction"),
   mode: field(choice({ Enforce: null, DryRun: true }), "dryRun"),
-  suspend: field(choice({ false: null, true: true }), "suspend"),
+  suspend: field(SWITCH, "suspend"),
   priority: field(integer(-1_000, 1_000), "priority"),
   interval: field(duration(1), "intervalSeconds"),
   schedule: field(

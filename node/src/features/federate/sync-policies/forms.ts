@@ -54,7 +54,7 @@ export function policyInputs({ fields, peers, collections }: PolicyForm, languag
   const hint = html`${t.hints.collection} ${t.ownCollections} <code>${collections.join(", ")}</code>`;
   return html`<fieldset class="choices"><legend>${t.labels.peer}</legend>${boxes}<p class="hint">${boxes.length === 0 ? `${t.noPeers} ` : undefined}${t.hints.peer}</p></fieldset>
 ${textField({ name: "collection", label: t.labels.collection, hint, value: fields.collection })}
-${input("exclude", fields, language)}${input("interval", fields, language)}${groups}
+${input("exclude", fields, language)}${input("includeCopies", fields, language)}${input("interval", fields, language)}${groups}
 ${checkbox("suspend", t.labels.suspend, fields.suspend === "true")}`;
 }
 
@@ -70,5 +70,5 @@ function input(name: PolicyField, fields: PolicyFields, language: Language): Htm
   const [label, value, choices] = [t.labels[name], fields[name], choicesOf(name, language)];
   if (choices === undefined)
     return textField({ name, label, value, hint: hints[name], isMultiline: name === "window" });
-  return selectField({ name, label }, Object.entries(choices), { [name]: value });
+  return selectField({ name, label, hint: hints[name] }, Object.entries(choices), { [name]: value });
 }
