@@ -41,6 +41,7 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
     name,
     uid: _uid,
     request: _request,
+    restores: _restores,
     createdMs: _created,
     peers,
     include,

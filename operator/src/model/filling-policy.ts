@@ -9,8 +9,8 @@ const NAME = "spec.restoreFrom";
 const INTERVAL_SECONDS = 60;
 
 /**
- * It copies every collection that both sides have, at any time of day and at full speed. Its UID is that of the
- * ArchiveNode.
+ * It copies every collection that both sides have, at any time of day and at full speed, and the files become the
+ * archive's own. Its UID is that of the ArchiveNode.
  *
  * @param peers - the node's peers
  * @param reports - its pods' reports
@@ -24,7 +24,7 @@ export function fillingPolicy(
   const from = node.spec.restoreFrom?.peerRef?.name;
   const peer = peers.find(({ name }) => name === from);
   if (peer === undefined || isFilled(node, reports)) return undefined;
-  return { name: NAME, uid: node.metadata.uid, peers: [peer.nodeID], intervalSeconds: INTERVAL_SECONDS };
+  return { name: NAME, uid: node.metadata.uid, peers: [peer.nodeID], restores: true, intervalSeconds: INTERVAL_SECONDS };
 }
 
 /** Once filled, an archive stays filled. Files that the peer gets later are copied by SyncPolicies. */

@@ -94,6 +94,17 @@ test("a policy is saved, replaced and removed, and keeps its age", async () => {
   await logged("remove-policy", "all");
 });
 
+test("a policy can take copies, but cannot take files as this archive's own", async () => {
+  const saved = await call("PUT", "policies/copies", { intervalSeconds: 600, includeCopies: true });
+  expect(saved.json).toMatchObject({ policy: { includeCopies: true } });
+  const restoring = { intervalSeconds: 600, restores: true };
+  const refusal = { status: 400, json: { field: "/restores" } };
+  expect(await call("PUT", "policies/copies", restoring)).toMatchObject(refusal);
+  const local = sendNodeCommand(here.dataDir, "policy-add", { name: "other", ...restoring });
+  await expect(local).rejects.toThrow(/restores/);
+  expect((await call("DELETE", "policies/copies")).status).toBe(204);
+});
+
 test("a mirror of an offered collection is saved, changed and removed", async () => {
   const offers = () => call("GET", `peers/${there.nodeId}/offers`);
   await waitUntil("an offer", async () => JSON.stringify((await offers()).json).includes('"default"'), SOON);

@@ -19,7 +19,7 @@ import { ConfiguredDestinationSchema } from "../settings/notifications.ts";
 import { MAX_OTHER_ARCHIVES, OtherArchiveSchema } from "../settings/other-archives.ts";
 import { ParticipationSchema } from "../settings/participations.ts";
 import { PeerSettingSchema } from "../settings/peers.ts";
-import { PolicySettingSchema } from "../settings/policies.ts";
+import { UserPolicySchema } from "../settings/policies.ts";
 import { RelaySchema } from "../settings/relay.ts";
 import { RoleRuleSchema } from "../settings/roles.ts";
 import { SiteCareSettingSchema } from "../settings/site-care.ts";
@@ -225,7 +225,7 @@ export const NodeConfigSchema = Type.Object({
     }),
   ),
   policies: Type.Optional(
-    Type.Array(PolicySettingSchema, {
+    Type.Array(UserPolicySchema, {
       maxItems: 256,
       description: "What is copied from which peers.",
       "x-absent": "none",

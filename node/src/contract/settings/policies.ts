@@ -51,6 +51,10 @@ export const PolicySettingSchema = Type.Object({
 });
 export type PolicySetting = Static<typeof PolicySettingSchema>;
 
+const { restores: _restores, ...userMembers } = PolicySettingSchema.properties;
+/** What the configuration file and the API accept. With `restores`, copies would escape the rules of their sources. */
+export const UserPolicySchema = Type.Object(userMembers);
+
 export const POLICIES: EntryKind<PolicySetting> = {
   schema: PolicySettingSchema,
   editKind: "policy",

@@ -68,7 +68,7 @@ async function archiveWith(
     forget: async () => {},
   });
   const admitted = (...ids: readonly string[]) => ids.map((id) => admission(settings.current().trust, id, 0).kind);
-  return { ...editors, model: services.settings, editTrust, admitted };
+  return { ...editors, federation: settings, model: services.settings, editTrust, admitted };
 }
 
 const TRUST = {
@@ -211,3 +211,11 @@ test.each([
     expect(admitted(listed)).toEqual(["trusted"]);
   },
 );
+
+test("only a policy of the operator restores", async () => {
+  const restoring = (name: string) => ({ ...policy(name), restores: true });
+  const { model, federation } = await archiveWith({}, { policies: [restoring("operator")] });
+  model.declare("file", { policies: [restoring("file")] });
+  await model.save("policies", restoring("user"), "");
+  expect(federation.current().federation?.policies).toEqual([restoring("operator"), policy("file"), policy("user")]);
+});

@@ -122,7 +122,7 @@ export class FederationSettings implements Component {
 
   /** In the order of precedence, including suspended ones. */
   get policies(): readonly Entry<PolicySetting>[] {
-    return byPrecedence(this.#allowed(this.#parts.services.settings.entries("policies")));
+    return byPrecedence(this.#allowed(this.#parts.services.settings.entries("policies")).map(restoringOnlyForOperator));
   }
 
   /** The region of this archive, and who has set it. */
@@ -222,4 +222,10 @@ export class FederationSettings implements Component {
     });
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** The configuration file keeps unknown members, and a document that was written by hand moves into the journal. */
+function restoringOnlyForOperator(entry: Entry<PolicySetting>): Entry<PolicySetting> {
+  const { restores, ...value } = entry.value;
+  return restores === undefined || entry.owner === "operator" ? entry : { ...entry, value };
 }

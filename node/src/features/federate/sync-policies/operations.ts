@@ -1,7 +1,7 @@
 /** The operations on policies. */
 import Type, { type Static } from "typebox";
 import type { ChangeDetails } from "../../../archive/edits/audit-log.ts";
-import { type PolicySetting, PolicySettingSchema } from "../../../contract/settings/policies.ts";
+import { type PolicySetting, PolicySettingSchema, UserPolicySchema } from "../../../contract/settings/policies.ts";
 import type { FederationEditors } from "../../../federation/settings/editors.ts";
 import { POLICY_FIELDS, policyFieldsOf } from "../../../model/input/policy-fields.ts";
 import { operationsWith } from "../../../operations/operation.ts";
@@ -34,7 +34,7 @@ const add = operation({
   ...OF_POLICY,
   summary: "Create a policy",
   description: "Fails if a different policy has the name.",
-  input: PolicySettingSchema,
+  input: UserPolicySchema,
   localOnly: ["uid", "request"],
   run: async ({ federation }, policy, { author }) => {
     await federation.policies.add(policy, author);
@@ -51,7 +51,7 @@ export const POLICY_OPERATIONS = {
     ...OF_POLICY,
     summary: "Create or replace a policy",
     description: "`createdMs` is ignored.",
-    input: PolicySettingSchema,
+    input: UserPolicySchema,
     localOnly: ["uid", "request"],
     run: async ({ federation }, policy, { author }) => {
       await federation.policies.replace(policy, author);
