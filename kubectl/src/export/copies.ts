@@ -62,8 +62,8 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
     return;
   }
   // `setOf` leaves an empty list out, which would select all.
-  if (peers?.length === 0 || include?.length === 0) {
-    draft.omit(setting, "it names no peer, or no collection");
+  if ([peers, include, windows].some((list) => list?.length === 0)) {
+    draft.omit(setting, "it names no peer, no collection, or no window");
     return;
   }
   const values = setOf(peers?.map(peerLabelOf));
@@ -74,11 +74,7 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
     interval: durationOf(intervalSeconds),
     jitter: durationOf(jitterSeconds),
     mode: dryRun === true ? "DryRun" : undefined,
-    // An archive's own policy with an empty list transfers at any time. A SyncPolicy with one is not accepted.
-    windows: setOf(windows)?.map(({ maxBytesPerSecond: speed, ...window }) => ({
-      ...window,
-      bandwidth: quantityOf(speed),
-    })),
+    windows: windows?.map(({ maxBytesPerSecond: speed, ...window }) => ({ ...window, bandwidth: quantityOf(speed) })),
     limits: unlessEmpty({
       bandwidth: quantityOf(maxBytesPerSecond),
       dailyQuota: quantityOf(maxBytesPerDay),

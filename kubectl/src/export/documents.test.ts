@@ -311,10 +311,11 @@ test("a long list of sites does not make its collection too large to apply", () 
   expect(leftOut).toContain("the list of sites is too long");
 });
 
-test("a policy with an empty list of windows, which restricts nothing, becomes a SyncPolicy without one", () => {
-  const { objects } = exported([setting("policies", "pull", { name: "pull", intervalSeconds: 300, windows: [] })]);
-  expect(objects).toHaveLength(1);
-  expect(objects[0]?.spec).not.toHaveProperty("windows");
+test("a policy with an empty list of windows does not become a SyncPolicy that transfers at any time", () => {
+  const policy = { name: "pull", intervalSeconds: 300, windows: [] };
+  const { objects, leftOut } = exported([setting("policies", "pull", policy)]);
+  expect(objects).toEqual([]);
+  expect(leftOut).toContain("no window");
 });
 
 test("a policy that takes copies becomes a SyncPolicy that does", () => {

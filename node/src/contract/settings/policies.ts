@@ -60,6 +60,7 @@ export const POLICIES: EntryKind<PolicySetting> = {
   editKind: "policy",
   keyOf: ({ name }) => name,
   keyField: "name",
+  stored: { write: (policy) => policy, read: suspendedWithoutWindow },
   problemOf: policyProblem,
   fallback: withRestrictionsOf,
 };
@@ -81,6 +82,11 @@ function policyProblem(policy: PolicySetting): FieldProblem | undefined {
     return { path: "/schedule", problem: "set either an interval or a schedule" };
   if (direction === "Announce" && dryRun === true)
     return { path: "/dryRun", problem: "a policy that only announces copies nothing that a dry run could count" };
+  if (isEmptyList(policy.windows))
+    return {
+      path: "/windows",
+      problem: "the list is empty, so no transfer may ever begin; add a window, or remove the list to transfer at any time",
+    };
   const { minCopies, targetCopies, maxCopies } = copyCountsOf(replication);
   if (minCopies > targetCopies || targetCopies > maxCopies)
     return { path: "/replication", problem: "the minimum, target and maximum number of copies must not decrease" };
@@ -91,7 +97,21 @@ function policyProblem(policy: PolicySetting): FieldProblem | undefined {
 
 /** A policy stops copying even if the rest of the entry is invalid. */
 function withRestrictionsOf(valid: PolicySetting | undefined, written: Members): PolicySetting | undefined {
-  const { suspend = false, dryRun = false } = written;
-  const isStopped = suspend !== false || (dryRun !== false && valid?.dryRun !== true);
+  const { suspend = false, dryRun = false, windows } = written;
+  const isStopped = suspend !== false || isEmptyList(windows) || (dryRun !== false && valid?.dryRun !== true);
   return valid !== undefined && isStopped ? { ...valid, suspend: true } : valid;
+}
+
+/**
+ * The API of earlier releases stored an empty list of windows as it was sent. Such a policy is suspended instead of
+ * invalid, so that users can still see, resume and remove it.
+ */
+function suspendedWithoutWindow(stored: unknown): unknown {
+  if (typeof stored !== "object" || stored === null) return stored;
+  const { windows, ...others } = stored as Members;
+  return isEmptyList(windows) ? { ...others, suspend: true } : stored;
+}
+
+function isEmptyList(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 0;
 }

@@ -68,7 +68,7 @@ async function archiveWith(
     forget: async () => {},
   });
   const admitted = (...ids: readonly string[]) => ids.map((id) => admission(settings.current().trust, id, 0).kind);
-  return { ...editors, federation: settings, model: services.settings, editTrust, admitted };
+  return { ...editors, federation: settings, edits, model: services.settings, editTrust, admitted };
 }
 
 const TRUST = {
@@ -218,4 +218,25 @@ test("only a policy of the operator restores", async () => {
   model.declare("file", { policies: [restoring("file")] });
   await model.save("policies", restoring("user"), "");
   expect(federation.current().federation?.policies).toEqual([restoring("operator"), policy("file"), policy("user")]);
+});
+
+test("an empty list of windows is refused, and a declared policy with one stops", async () => {
+  const never = (name: string) => ({ ...policy(name), windows: [] });
+  const { model, federation, policies } = await archiveWith({}, { policies: [never("operator")] });
+  await expect(policies.add(never("user"), "")).rejects.toThrow("no transfer may ever begin");
+  model.declare("file", { policies: [policy("file")] });
+  expect(federation.current().federation?.policies).toEqual([policy("file")]);
+  model.declare("file", { policies: [never("file")] });
+  expect(federation.current().federation?.policies).toEqual([]);
+  expect(model.problems().map(({ path }) => path)).toEqual(["/windows", "/windows"]);
+});
+
+test("a stored policy with an empty list of windows is suspended until it is resumed", async () => {
+  const { edits, federation, policies } = await archiveWith({}, {});
+  const value = { intervalSeconds: 60, windows: [] };
+  await edits.write({ kind: "policy", key: "old", value, collection: "", author: "" });
+  expect(policies.get("old").value).toEqual({ ...policy("old"), suspend: true });
+  expect(federation.current().federation?.policies).toEqual([]);
+  await policies.change("old", { suspend: "false" }, "");
+  expect(federation.current().federation?.policies).toEqual([policy("old")]);
 });
