@@ -183,3 +183,10 @@ test.each([
   await using archive = new NodeArchive(node);
   expect((await archive.get(path)).status).toBe(200);
 });
+
+test("an export from an empty list of collections is refused", async () => {
+  const start = (more: object) => send("POST", "/api/v1/operations/export-start", { rows: "captures", ...more });
+  for (const search of [{ q: "word" }, {}])
+    expect(await start({ ...search, collections: [] })).toMatchObject({ status: 400, field: "/collections" });
+  await expect(sendNodeCommand(node.dataDir, "export-start", { rows: "captures", q: "word" })).resolves.toBeDefined();
+});

@@ -71,7 +71,8 @@ async function exportCollection(input: Given, io: ArchiveIo): Promise<EndRow> {
 async function exportSearch(q: string, input: Given, io: ArchiveIo): Promise<EndRow> {
   if ((input.site ?? input.prefix ?? input.after) !== undefined)
     throw badUsage("--site, --prefix and --after are for a collection; in --query, write site:HOST");
-  const search = { q, collections: [...input.collection], ...periodOf(input), ...orderOf(input.sort) };
+  const named = input.collection.length > 0 && { collections: [...input.collection] };
+  const search = { q, ...named, ...periodOf(input), ...orderOf(input.sort) };
   const id = await io.call("export-start", { rows: rowsOf(input), ...search, ...(input.local && { scope: "local" }) });
   let last = "";
   const parts = async function* () {

@@ -27,7 +27,12 @@ export const EXPORT_OPERATIONS = {
     description: "`export-read` returns its parts, which are whole lines.",
     input: Type.Object({
       rows: Rows,
-      collections: Type.Array(Type.String(), { maxItems: 64, description: "Without `q`, only the first is exported" }),
+      collections: Type.Optional(
+        Type.Array(Type.String(), {
+          maxItems: 64,
+          description: "At least one. Without `q`, only the first is exported. Absent: all with `q`, else `default`",
+        }),
+      ),
       q: text("A search query of at most 1,000 characters"),
       from: text("With `q`: only captures from this time on"),
       to: text("With `q`: only captures up to this time, inclusive"),
@@ -43,11 +48,12 @@ export const EXPORT_OPERATIONS = {
       const ignored = (["from", "to"] as const).find((field) => q === undefined && search[field] !== undefined);
       if (ignored !== undefined)
         throw new OperationError("BAD_PARAMETERS", { field: `/${ignored}`, problem: "needs q; or use export-range" });
-      const named = collections.map((name) => storedName(needs, name, call));
-      const of =
-        q === undefined
-          ? { name: named[0] ?? "default" }
-          : { q, ...search, ...(named.length > 0 && { collection: named }) };
+      if (collections?.length === 0) {
+        const problem = "is empty, so it selects nothing; name collections, or leave it out";
+        throw new OperationError("BAD_PARAMETERS", { field: "/collections", problem });
+      }
+      const named = collections?.map((name) => storedName(needs, name, call));
+      const of = q === undefined ? { name: named?.[0] ?? "default" } : { q, ...search, ...(named && { collection: named }) };
       return openReport(needs, { of, rows }, call);
     },
   }),
