@@ -91,7 +91,7 @@ export const endpoint = object(
       trustedProxies: set(
         {
           description:
-            "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`. A change restarts the pods.",
+            "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`, so an empty list trusts no proxy. A change restarts the pods.",
           absent: "The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod.",
         },
         network,

@@ -43,3 +43,9 @@ test("a proxy inside the room that the list omits does not open it to its client
   expect(await enters(node)).toBe(true);
   expect(await enters(node, STRANGER)).toBe(false);
 });
+
+test("an empty list trusts no proxy", async () => {
+  const remote = [{ name: "room", access: "Private", networks: ["192.0.2.0/24"] }];
+  await using node = await startWithConfig({ collections: remote, trustedProxies: [] }, { web: true });
+  expect(await enters(node, READER)).toBe(false);
+});

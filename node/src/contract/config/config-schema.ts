@@ -403,7 +403,8 @@ export const NodeConfigSchema = Type.Object({
         maxItems: 64,
         description:
           "Addresses or networks of all proxies between readers and the node, including the nearest one. Only these " +
-          "may forward a client's address. See [Client addresses](network.md#client-addresses).",
+          "may forward a client's address, so an empty list trusts no proxy. See " +
+          "[Client addresses](network.md#client-addresses).",
         "x-absent": "only the nearest proxy, as `behindProxy` says",
       },
     ),

@@ -17,8 +17,8 @@ export interface Forwarders {
  * a proxy on the node's own machine is trusted.
  */
 export function forwardersOf(config: Pick<NodeConfig, "behindProxy" | "tlsEndsAt" | "trustedProxies">): Forwarders {
-  const { behindProxy, tlsEndsAt, trustedProxies = [] } = config;
+  const { behindProxy, tlsEndsAt, trustedProxies } = config;
   const nearest = behindProxy === false ? "local-proxy" : "any-proxy";
-  const web = trustedProxies.length > 0 ? inNetworks(trustedProxies) : nearest;
+  const web = trustedProxies === undefined ? nearest : inNetworks(trustedProxies);
   return { web, federation: tlsEndsAt === "proxy" ? web : undefined };
 }

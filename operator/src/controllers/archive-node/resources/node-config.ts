@@ -27,7 +27,7 @@ const CLOSED_COLLECTION: CollectionConfig = { name: "settings-document-missing",
 
 /** The configuration file's content. The caller checks it against the contract's schema before it is applied. */
 export function nodeConfig(node: EffectiveNode): NodeConfig {
-  const { trustedProxies = [] } = node.spec.endpoint ?? {};
+  const { trustedProxies } = node.spec.endpoint ?? {};
   return {
     schemaVersion: 1,
     name: node.name,
@@ -49,7 +49,7 @@ export function nodeConfig(node: EffectiveNode): NodeConfig {
     // With other types of Service, clients can reach the pods without the Ingress, and could spoof any address in
     // `X-Forwarded-For`.
     ...((node.spec.endpoint?.service?.type ?? "ClusterIP") === "ClusterIP" ? {} : { behindProxy: false }),
-    ...(trustedProxies.length > 0 && { trustedProxies: trustedProxies.toSorted() }),
+    ...(trustedProxies !== undefined && { trustedProxies: trustedProxies.toSorted() }),
     ...publicAddresses(node),
     ...(node.spec.endpoint?.archivedSites === undefined ? {} : { archivedSites: node.spec.endpoint.archivedSites }),
     ...(node.spec.endpoint?.termination === "Proxy" ? { tlsEndsAt: "proxy" as const } : {}),
