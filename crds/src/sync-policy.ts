@@ -106,8 +106,7 @@ export const SyncPolicySpecSchema = object(
         },
       ),
       includeCopies: boolean({
-        description:
-          "Also takes the peers' public copies of other archives' files, except those of a blocked archive.",
+        description: "Also takes the peers' public copies of other archives' files, except those of a blocked archive.",
         absent: "false: only what the peers collected themselves.",
       }),
       schedule: cron(cronRule("policy-schedule-form", "schedule"), {

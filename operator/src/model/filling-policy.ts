@@ -24,7 +24,13 @@ export function fillingPolicy(
   const from = node.spec.restoreFrom?.peerRef?.name;
   const peer = peers.find(({ name }) => name === from);
   if (peer === undefined || isFilled(node, reports)) return undefined;
-  return { name: NAME, uid: node.metadata.uid, peers: [peer.nodeID], restores: true, intervalSeconds: INTERVAL_SECONDS };
+  return {
+    name: NAME,
+    uid: node.metadata.uid,
+    peers: [peer.nodeID],
+    restores: true,
+    intervalSeconds: INTERVAL_SECONDS,
+  };
 }
 
 /** Once filled, an archive stays filled. Files that the peer gets later are copied by SyncPolicies. */

@@ -427,6 +427,9 @@ spec:
                         minLength: 1
                         maxLength: 63
                         description: Name of a collection.
+                includeCopies:
+                  type: boolean
+                  description: "Also takes the peers' public copies of other archives' files, except those of a blocked archive. Absent: false: only what the peers collected themselves."
                 schedule:
                   type: string
                   minLength: 6
@@ -714,6 +717,10 @@ spec:
                 - rule: "!has(self.mirror) || !has(self.limits) || !(has(self.limits.dailyQuota) || has(self.limits.concurrency) || has(self.limits.maxItemSize))"
                   message: "of the limits, a mirror has only bandwidth: remove dailyQuota, concurrency, maxItemSize"
                   fieldPath: .limits
+                  reason: FieldValueForbidden
+                - rule: "!has(self.mirror) || !has(self.includeCopies)"
+                  message: "a mirror follows the collection as its owner offers it: remove includeCopies"
+                  fieldPath: .includeCopies
                   reason: FieldValueForbidden
             status:
               type: object

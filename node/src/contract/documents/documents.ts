@@ -209,7 +209,10 @@ export const PolicyEntrySchema = Type.Object({
     "a tenth of the interval, at most 300; none for a `schedule`",
   ),
   windows: Type.Optional(
-    Type.Array(WindowSchema, { maxItems: 16, ...described("When transfers may begin. An empty list is refused.", "always") }),
+    Type.Array(WindowSchema, {
+      maxItems: 16,
+      ...described("When transfers may begin. An empty list is refused.", "always"),
+    }),
   ),
   maxItemBytes: byteLimit("Larger files are not fetched. `limits.uploadBytes` also applies."),
   maxBytesPerSecond: byteLimit("Limit for all its transfers together, except in windows that set their own."),

@@ -85,7 +85,8 @@ function policyProblem(policy: PolicySetting): FieldProblem | undefined {
   if (isEmptyList(policy.windows))
     return {
       path: "/windows",
-      problem: "the list is empty, so no transfer may ever begin; add a window, or remove the list to transfer at any time",
+      problem:
+        "the list is empty, so no transfer may ever begin; add a window, or remove the list to transfer at any time",
     };
   const { minCopies, targetCopies, maxCopies } = copyCountsOf(replication);
   if (minCopies > targetCopies || targetCopies > maxCopies)

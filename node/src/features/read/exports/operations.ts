@@ -53,7 +53,8 @@ export const EXPORT_OPERATIONS = {
         throw new OperationError("BAD_PARAMETERS", { field: "/collections", problem });
       }
       const named = collections?.map((name) => storedName(needs, name, call));
-      const of = q === undefined ? { name: named?.[0] ?? "default" } : { q, ...search, ...(named && { collection: named }) };
+      const of =
+        q === undefined ? { name: named?.[0] ?? "default" } : { q, ...search, ...(named && { collection: named }) };
       return openReport(needs, { of, rows }, call);
     },
   }),

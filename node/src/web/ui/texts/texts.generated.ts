@@ -3274,6 +3274,7 @@ export interface Texts {
       readonly peer: string;
       readonly collection: string;
       readonly exclude: string;
+      readonly includeCopies: string;
       readonly direction: string;
       readonly mode: string;
       readonly suspend: string;
@@ -3299,6 +3300,7 @@ export interface Texts {
     readonly hints: {
       readonly peer: string;
       readonly collection: string;
+      readonly includeCopies: string;
       readonly priority: string;
       readonly interval: string;
       readonly schedule: string;
@@ -3317,6 +3319,10 @@ export interface Texts {
       readonly deadline: string;
     };
     readonly choices: {
+      readonly includeCopies: {
+        readonly false: string;
+        readonly true: string;
+      };
       readonly direction: {
         readonly Pull: string;
         readonly Announce: string;
