@@ -43,7 +43,7 @@ export const MIRROR_RULES: readonly CelRule[] = [
   }),
   cel({
     id: "mirror-without-include-copies",
-    rule: "!has(self.mirror) || !has(self.includeCopies)",
+    rule: "!has(self.includeCopies) || !has(self.mirror)",
     message: "a mirror follows the collection as its owner offers it: remove includeCopies",
     fieldPath: ".includeCopies",
     reason: "FieldValueForbidden",

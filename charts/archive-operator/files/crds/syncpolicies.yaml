@@ -718,7 +718,7 @@ spec:
                   message: "of the limits, a mirror has only bandwidth: remove dailyQuota, concurrency, maxItemSize"
                   fieldPath: .limits
                   reason: FieldValueForbidden
-                - rule: "!has(self.mirror) || !has(self.includeCopies)"
+                - rule: "!has(self.includeCopies) || !has(self.mirror)"
                   message: "a mirror follows the collection as its owner offers it: remove includeCopies"
                   fieldPath: .includeCopies
                   reason: FieldValueForbidden
