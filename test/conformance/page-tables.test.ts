@@ -28,7 +28,11 @@ import {
   CopyListsResponseSchema,
   VerificationSchema,
 } from "../../node/src/protocol/copy-lists.ts";
-import { FileSourceSchema, WithheldRequestSchema, WithheldResponseSchema } from "../../node/src/protocol/copy-sources.ts";
+import {
+  FileSourceSchema,
+  WithheldRequestSchema,
+  WithheldResponseSchema,
+} from "../../node/src/protocol/copy-sources.ts";
 import { CoverageRequestSchema, CoverageResponseSchema } from "../../node/src/protocol/coverage-messages.ts";
 import { WaitResponseSchema } from "../../node/src/protocol/document-messages.ts";
 import { FileIndexPageSchema, IndexedCaptureSchema } from "../../node/src/protocol/file-index.ts";

@@ -3,7 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import type { PolicySetting } from "../../contract/settings/policies.ts";
-import type { Call } from "../../features/operations.ts";
+import type { Call, OperationResult } from "../../features/operations.ts";
 import { type PolicyFields, policyFieldsOf, withPolicyFields } from "../../model/input/policy-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, changing, listing } from "../archive-command.ts";
@@ -12,7 +12,7 @@ import { type Commands, optionOf } from "../declaration.ts";
 import { givenFields } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { type Columns, columnsOf } from "../table.ts";
-import { peerIdsOf } from "./peer-operands.ts";
+import { peerIdsOf, peerOperand } from "./peer-operands.ts";
 import { type PolicyRow, PolicyWatch } from "./policy-watch.ts";
 
 const WATCH_MS = 1_000;
@@ -26,11 +26,21 @@ const COLUMNS: Columns<PolicyRow> = {
   "PEER NAME": "peer_name",
 };
 
+const SOURCE_COLUMNS: Columns<OperationResult<"copy-source-list">[number]> = {
+  ...columnsOf("collection", "source", "access"),
+  PARTNERS: ({ access, partners, overruled }) =>
+    overruled ? "overruled" : access === "Public" ? "-" : String(partners.length),
+  PENDING: ({ pending }) => pending.map(({ kind }) => kind).join() || "-",
+  NAME: "name",
+};
+
 const POLICY_OPTIONS = {
   "--peer PEER|all...":
     "Name or node id of a peer to copy from. Default: `all`, which skips peers without the role `store`.",
   "--collection NAME...": "Collection to copy. Default: every collection that both archives have.",
   "--exclude NAME...": "Collection that is never copied.",
+  "--include-copies BOOLEAN":
+    "`true`: also copy the peers' public copies of other archives' files, except those of a blocked archive. Default: `false`, which copies only what the peers collected themselves.",
   "--direction WORD":
     "`Pull` fetches missing files, `Announce` notifies the peers of new ones, `Both` does both. Default: `Pull`.",
   "--interval TIME": "Time between two runs, such as `30s`, `5m` or `1h`. Default: `5m`.",
@@ -99,6 +109,21 @@ export const COMMANDS: Commands = {
     options: { "--watch": "Show the progress with rate and remaining time, until Ctrl-C." },
     isInterruptible: true,
     run: ({ watch }, io) => (watch ? watchPolicies(io.call, io) : listing("policy-list", COLUMNS)({}, io)),
+  }),
+  "policy sources": archiveCommand({
+    description: "Lists the archives whose files policies have copied, and what they allow for the copies.",
+    run: listing("copy-source-list", SOURCE_COLUMNS),
+  }),
+  "policy overrule": archiveCommand({
+    description:
+      "Shows and offers a source's copies as widely as their collection allows. The source is told, and its takedowns still apply.",
+    operands: ["COLLECTION", "SOURCE"],
+    options: { "--undo": "Apply the source's level and partners again." },
+    run: async ({ collection, source, undo }, { call, say }) => {
+      const { nodeId, suffix } = await peerOperand(call, source);
+      await call("copy-source-overrule", { collection, source: nodeId, undo });
+      return say(`${collection} ${undo ? "follows" : "overrules"} the source ${nodeId}${suffix}`);
+    },
   }),
   "policy remove": archiveCommand({
     hasPreview: true,
