@@ -3,7 +3,7 @@ import type { Caller } from "../caller.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { OWN_COPY, type PolicyCopyReads } from "../catalog/policy-copies.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
-import type { EditService } from "../edits/edits.ts";
+import type { CachedEdits, EditService } from "../edits/edits.ts";
 import { storedName } from "../history/stored-names.ts";
 import { allowedBy, type CopySources, NO_TERMS, restricts, type SourceName, type SourceTerms } from "./copy-sources.ts";
 
@@ -12,17 +12,24 @@ type Read<K extends keyof PolicyCopyReads> = (
   signal?: AbortSignal,
 ) => Promise<ReturnType<PolicyCopyReads[K]>>;
 
+/** A peer that has copied files of this archive. The key is the collection and its node id, the value its report or `{}`. */
+export const POLICY_HOLDER = "policy-holder";
+
 export interface PolicyCopiesParts {
   readonly index: Pick<CaptureIndex, "read">;
-  readonly edits: Pick<EditService, "write" | "presentId">;
+  readonly edits: Pick<EditService, "write" | "cached" | "presentId">;
   readonly collectionList: Pick<CollectionList, "all" | "overrides">;
 }
 
 export class PolicyCopies {
   readonly sources: CopySources;
+  /** The values of the kind `POLICY_HOLDER`. */
+  readonly holders: CachedEdits;
   readonly #parts: PolicyCopiesParts;
 
+  /** @param parts - of an archive that has not started */
   constructor(parts: PolicyCopiesParts) {
+    this.holders = parts.edits.cached(POLICY_HOLDER);
     this.#parts = parts;
     this.sources = parts.collectionList.overrides.sources;
   }

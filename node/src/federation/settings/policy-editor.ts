@@ -52,7 +52,20 @@ export class PolicyEditor {
 
   /** Sets the given fields and keeps the others. */
   async change(name: string, fields: PolicyFields, author: string): Promise<void> {
-    await this.#save(policyWith(this.editable(name), fields), author);
+    const before = this.editable(name);
+    const after = policyWith(before, fields);
+    // A form shows an empty list, which selects nothing, like an absent one, which selects everything.
+    for (const [member, field] of [
+      ["peers", "peer"],
+      ["include", "collection"],
+    ] as const) {
+      if (before[member]?.length !== 0 || after[member] !== undefined || fields[field]?.trim() === "all") continue;
+      throw new PeerSettingsError("BAD_FIELD", {
+        field,
+        problem: "the policy selects none so far: name those to copy",
+      });
+    }
+    await this.#save(after, author);
   }
 
   /** Copied files are kept. */

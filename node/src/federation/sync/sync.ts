@@ -564,14 +564,15 @@ async function repairPeers(parts: BackgroundParts, hash: string, signal: AbortSi
   return [...new Set([...sources.map(({ planned }) => planned.peer), ...others.map(({ nodeID }) => nodeID)])];
 }
 
-/** Other holders give a restricted copy only to a policy. A mirror's file needs the rights that a policy lacks. */
-async function repairHeaders({ history, policyCopies }: SyncParts["archive"], hash: string) {
-  const homes = (await history.everywhere([hash])).filter(({ isHeld }) => isHeld);
-  for (const { collection } of homes) {
-    const source = (await policyCopies.sourcesOf({ collection, hashes: [hash] })).get(hash);
-    if (source === undefined || policyCopies.sources.get({ collection, source })?.isRestricted !== true) return {};
+/** Other holders give a restricted copy only to a policy. Other files may need the rights that a policy lacks. */
+async function repairHeaders({ collectionList, policyCopies }: SyncParts["archive"], hash: string) {
+  const own = new Set(collectionList.own().map(({ name }) => name));
+  for (const { collection, source, isRestricted } of policyCopies.sources.all()) {
+    if (!isRestricted || !own.has(collection)) continue;
+    const sources = await policyCopies.sourcesOf({ collection, hashes: [hash] });
+    if (sources.get(hash) === source) return { [COPY_ACCESS_HEADER]: "Federation" };
   }
-  return { [COPY_ACCESS_HEADER]: "Federation" };
+  return {};
 }
 
 function repairSources(parts: BackgroundParts): RepairSources {

@@ -22,6 +22,7 @@ export interface TakeOverParts extends FileParts {
     | "settings"
     | "mirrorStates"
     | "collectionList"
+    | "policyCopies"
     | "withdrawnPages"
     | "tags"
   >;
@@ -88,6 +89,7 @@ export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: A
   const { mirrorStates, intake, tags } = parts.services;
   const state = mirrorStates.all.get(name);
   if (!isMirror(state) || state.transition === undefined) return;
+  await bringBackWithheld(parts, name, state, signal);
   let target: string | undefined;
   for await (const file of unsignedFiles(parts, name, state, signal)) {
     target ??= await createOwnCollection(parts, name, state);
@@ -98,11 +100,31 @@ export async function moveOwnFiles(parts: TakeOverParts, name: string, signal: A
   }
 }
 
+/** The copies of a policy that the owner has withheld are in the trash. From now on, its record decides about them. */
+async function bringBackWithheld(
+  { services: { history }, records }: TakeOverParts,
+  name: string,
+  { owner, collection }: CollectionRef,
+  signal: AbortSignal,
+): Promise<void> {
+  for await (const page of history.keptFiles(name, "trash", signal)) {
+    const signed = await records.signedFiles(
+      { owner, collection },
+      page.map(({ hash }) => hash),
+      signal,
+    );
+    for (const file of (await history.states(name, [...signed], signal)).values())
+      if (file.withdrawal?.by === "owner") await history.bringBack(file, "trash");
+  }
+}
+
 async function createOwnCollection({ services }: TakeOverParts, name: string, state: MirrorState): Promise<string> {
-  const { settings, mirrorStates, collectionList, withdrawnPages } = services;
+  const { settings, mirrorStates, collectionList, withdrawnPages, policyCopies } = services;
   const target = state.ownFilesIn ?? freeName(`${name}-own`, (one) => isNameUsed(services, one));
   await mirrorStates.save(name, { ...state, ownFilesIn: target });
   await Promise.all(withdrawnPages.of(name).map((page) => withdrawnPages.withdraw(target, page, page.author)));
+  for (const { collection: _name, source, remote = name, ...terms } of policyCopies.sources.in(name))
+    await policyCopies.sources.update({ collection: target, source }, (known) => known ?? { ...terms, remote });
   if (settings.get("collections", target) === undefined) {
     await collectionList.describe(target, collectionList.descriptionOf(name), "");
     const { rules = CLOSED_RULES } = state.transition?.type === "taking-over" ? state.transition : state;

@@ -5,7 +5,7 @@ import { allowedBy, type CopySource } from "../../../archive/copies/copy-sources
 import type { WithheldRequest, WithheldResponse } from "../../../protocol/copy-sources.ts";
 import { onFileChange } from "../../mirrors/loop/collection-events.ts";
 import { CopyChooser, type CopyChooserParts } from "./choose-copies.ts";
-import { POLICY_HOLDER, PolicyHolders, type PolicyHoldersParts } from "./policy-holders.ts";
+import { PolicyHolders, type PolicyHoldersParts } from "./policy-holders.ts";
 import { SourceConsents } from "./source-consents.ts";
 import { SourceFollower, type SourceFollowerParts } from "./source-follower.ts";
 import { type StatementParts, Statements } from "./statements.ts";
@@ -28,7 +28,6 @@ export interface SourcesParts
     Pick<StatementParts, "signer" | "nowMs">,
     Pick<SourceFollowerParts, "calls" | "monotonicMs">,
     Pick<WithheldFilesParts, "withdraw"> {
-  /** It must not have started. */
   readonly archive: SourceArchive;
   readonly trust: SourceTrust;
   readonly logger: SourceFollowerParts["logger"] & PolicyHoldersParts["logger"];
@@ -54,7 +53,7 @@ export function createSources(given: SourcesParts): Sources {
   const parts = { ...given, ...trust, files };
   const statements = new Statements(parts);
   const follower = new SourceFollower(parts);
-  const holders = new PolicyHolders({ ...parts, edits, statements, stored: edits.cached(POLICY_HOLDER) });
+  const holders = new PolicyHolders({ ...parts, edits, statements, stored: policyCopies.holders });
   return {
     ...{ follower, holders, statements },
     chooser: new CopyChooser({ ...parts, sources: policyCopies.sources, presentId: edits.presentId }),

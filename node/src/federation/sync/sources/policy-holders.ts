@@ -1,6 +1,7 @@
 /** The peers whose policies have copied this archive's files: what they have last reported, and telling them of changes. */
 import { isDeepStrictEqual } from "node:util";
 import type { PeerCaller } from "../../../archive/caller.ts";
+import { POLICY_HOLDER } from "../../../archive/copies/policy-copies.ts";
 import { type CachedEdits, type EditService, internalEdit } from "../../../archive/edits/edits.ts";
 import { lazyValidator } from "../../../platform/lazy-validator.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
@@ -11,8 +12,6 @@ import { SYNC_LIMITS } from "../../../protocol/sync-messages.ts";
 import type { PeerCalls } from "../../peers/peer-calls.ts";
 import type { Statements } from "./statements.ts";
 
-/** The key is the collection and the holder's node id. The value is its report, or `{}`. */
-export const POLICY_HOLDER = "policy-holder";
 const isReport = lazyValidator(HolderReportSchema);
 
 export interface PolicyHoldersParts {
