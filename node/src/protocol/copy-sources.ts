@@ -83,6 +83,8 @@ export const WithheldResponseSchema = Type.Object({
   /** They may have hidden captures. */
   partly: Hashes,
   withheld: Hashes,
+  /** Withheld files of which only `hidden` captures were erased, with the files that have the others. */
+  replaced: Type.Optional(Type.Array(Type.Object({ hash: Hex, by: Hex }), { maxItems: COPY_SOURCES.files })),
   /** The hidden captures. Only for partners. */
   hidden: Type.Optional(Type.Array(HiddenRangeSchema, { maxItems: COPY_SOURCES.ranges })),
 });

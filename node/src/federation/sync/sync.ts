@@ -419,7 +419,8 @@ function createDryRuns(
 
 /** A collection that was just deleted counts as Public, so that nothing restricted is copied into it. */
 function accessOf({ collectionList }: ExposureSources, collection: string): CollectionAccess {
-  return collectionList.allAsWritten().find(({ name }) => name === collection)?.access ?? "Public";
+  const entry = collectionList.allAsWritten().find(({ name }) => name === collection);
+  return entry === undefined ? "Public" : collectionList.overrides.sources.limited(entry).access;
 }
 
 function createAnnouncements(

@@ -18,7 +18,7 @@ import type { WithheldFiles } from "./withheld-files.ts";
 import type { Verdict } from "./withheld-notes.ts";
 
 export interface SourceCheckParts {
-  readonly archive: Pick<ArchiveServices, "edits" | "erasureStore" | "policyCopies">;
+  readonly archive: Pick<ArchiveServices, "edits" | "erasureStore" | "history" | "policyCopies">;
   readonly calls: Pick<PeerCalls, "json">;
   readonly files: Pick<WithheldFiles, "noted" | "apply">;
   /** Whether the archive is a peer that can be called. */
@@ -53,6 +53,8 @@ export class SourceCheck {
   readonly #name: SourceName;
   readonly #parts: SourceCheckParts;
   #progress: Progress | undefined;
+  /** Files with pages that the source has erased. Their other pages are shown until the rewritten files have arrived. */
+  readonly #replaced = new Set<string>();
 
   constructor(name: SourceName, parts: SourceCheckParts) {
     this.#name = name;
@@ -82,6 +84,10 @@ export class SourceCheck {
   get applied(): string | undefined {
     const { peer, version } = this.#progress ?? {};
     return peer === this.#source ? version : undefined;
+  }
+
+  get keepsErasedPages(): boolean {
+    return this.#replaced.size > 0;
   }
 
   /** @throws what the call throws */
@@ -115,7 +121,7 @@ export class SourceCheck {
     let page = await next();
     if (page.length === 0 && !hasReturns) return;
     const notes = await files.noted(this.#name, signal);
-    const left = new Set(hasReturns ? [...notes].flatMap(([hash, { whole }]) => (whole ? hash : [])) : []);
+    const left = this.#replaced.union(new Set(hasReturns ? notes.keys().filter((hash) => notes.get(hash)?.whole) : []));
     const check = async (hashes: readonly string[]) => {
       const hasPages = (hash: string) => (notes.get(hash)?.pages.length ?? 0) > 0;
       await files.apply(this.#name, await this.#verdicts(pass, hashes, hasPages), notes);
@@ -145,14 +151,28 @@ export class SourceCheck {
     const pages = captures && (await policyCopies.pagesToHide({ ...this.#name, hashes, captures }, pass.signal));
     const hiddenIn = (hash: string) => pages?.get(hash) ?? [];
     const held = await policyCopies.sourcesOf({ collection: this.#name.collection, hashes }, pass.signal);
+    const awaited = isClosed ? [] : await this.#awaited(stated, pass.signal);
+    if (!pass.isStandIn) for (const hash of hashes) this.#replaced.delete(hash);
+    for (const hash of awaited) if (Array.isArray(pages?.get(hash))) this.#replaced.add(hash);
     return hashes.flatMap((hash): Verdict | [] => {
       const word = wordOn(hash);
+      if (this.#replaced.has(hash)) return { hash, hidden: hiddenIn(hash), isComplete: false };
       if (word === "partly" && pass.isStandIn && !isClosed && hasPages(hash)) return [];
       // The captures of a file in the trash are not known, so they could not be hidden before it is shown again.
       const isUntold = word === "partly" && (pages === undefined || !held.has(hash));
       const isWhole = word === "withheld" || isUntold || (word !== undefined && isClosed);
       return { hash, hidden: isWhole ? "whole" : hiddenIn(hash), isComplete: word !== undefined && !pass.isStandIn };
     });
+  }
+
+  /** The replaced files whose replacements this archive has never had. */
+  async #awaited({ replaced = [] }: WithheldResponse, signal: AbortSignal): Promise<readonly string[]> {
+    const states = await this.#parts.archive.history.states(
+      this.#name.collection,
+      replaced.map(({ by }) => by),
+      signal,
+    );
+    return replaced.flatMap(({ hash, by }) => (states.get(by)?.isHeld || states.get(by)?.cause ? [] : hash));
   }
 
   get #terms() {

@@ -13,7 +13,7 @@ import { SourceCheck, type SourceCheckParts } from "./source-check.ts";
 import type { Waiting, WithheldFiles } from "./withheld-files.ts";
 
 export interface SourceFollowerParts extends SourceCheckParts {
-  readonly archive: SourceCheckParts["archive"] & Pick<ArchiveServices, "collectionList" | "history">;
+  readonly archive: SourceCheckParts["archive"] & Pick<ArchiveServices, "collectionList">;
   readonly files: WithheldFiles;
   readonly logger: Pick<Logger, "error">;
   readonly monotonicMs: () => number;
@@ -238,7 +238,7 @@ export class SourceFollower {
     const { check, waiting, failures } = followed;
     if (check.applied === undefined || waiting === undefined || failures.size > 0) return;
     const overruled = waiting.isOverruled || this.#sources.get(name)?.isOverruled === true;
-    const report = { applied: check.applied, overruled, keeps: waiting.deletions.files > 0 };
+    const report = { applied: check.applied, overruled, keeps: waiting.deletions.files > 0 || check.keepsErasedPages };
     if (isDeepStrictEqual(report, followed.reported)) return;
     // The next check repeats it.
     await check.report(report, signal).then(

@@ -21,6 +21,7 @@ export interface StatementParts {
     | "blobs"
     | "collectionList"
     | "edits"
+    | "erasureStore"
     | "history"
     | "mirrorStates"
     | "policyCopies"
@@ -145,8 +146,9 @@ export class Statements {
     const { access, mirror } = entry;
     if (!caller.isTrusted || mirror !== undefined) return { ...verdicts, ...(isAnyKnown(verdicts) && { access }) };
     const partners = this.#parts.partners().slice(0, COPY_SOURCES.partners);
+    const replaced = await this.#replacedAmong(collection, verdicts.withheld, signal);
     // A page can be withdrawn although this archive has lost its file.
-    const needsRanges = partly.size > 0 || known.length < states.size;
+    const needsRanges = partly.size + replaced.length > 0 || known.length < states.size;
     const hidden = ranges.map(({ keyFrom, keyTo, timeFrom, timeTo }) => ({
       ...{ key_from: keyFrom, key_to: keyTo, time_from: timeFrom, time_to: timeTo },
     }));
@@ -154,8 +156,22 @@ export class Statements {
       ...verdicts,
       access,
       ...(access === "Federation" && { partners, named_at: this.#parts.nowMs() }),
-      ...(needsRanges && fitsResponse(hidden) && { hidden }),
+      ...(needsRanges && fitsResponse(hidden) && { hidden, replaced }),
     };
+  }
+
+  async #replacedAmong(collection: string, hashes: readonly string[], signal: AbortSignal) {
+    const { erasureStore, history } = this.#parts.archive;
+    const pairs = hashes.flatMap((file) => {
+      const by = erasureStore.chainOf({ collection, hash: file }).at(-1)?.copy;
+      return by === undefined ? [] : { hash: file, by };
+    });
+    const states = await history.states(
+      collection,
+      pairs.map(({ by }) => by),
+      signal,
+    );
+    return pairs.filter(({ by }) => states.get(by)?.isShown);
   }
 
   /** Passes on only the word of the source. This archive's own takedowns do not concern the copies of others. */
