@@ -126,7 +126,7 @@ export default {
       "history-encoding",
       "only the history, the catalog, the quota and the owner's access know the names of the trash and the quarantine",
       {
-        path: "^node/src/(?!archive/(history/|catalog/(queries|attachments|takedown-index|sites/restricted-sites)\\.ts$|ingest/room\\.ts$|access\\.ts$))",
+        path: "^node/src/(?!archive/(history/|catalog/(queries|attachments|policy-copies|takedown-index|sites/restricted-sites)\\.ts$|ingest/room\\.ts$|access\\.ts$))",
         pathNot: TESTS,
       },
       { path: "^node/src/archive/history/stored-names\\.ts$" },

@@ -75,10 +75,8 @@ export const WithheldResponseSchema = Type.Object({
   /** Changes whenever a file may have come back. */
   newest: Token,
   access: Type.Optional(AccessSchema),
-  /** Who may have the files of a `Federation` collection. Only for one of them. */
+  /** Who may have the files of a `Federation` collection. Only from the source, for one of them. */
   partners: Type.Optional(Type.Array(Hex, { maxItems: COPY_SOURCES.partners })),
-  /** When the source named them, in epoch milliseconds. */
-  named_at: Type.Optional(Type.Integer({ minimum: 0 })),
   offered: Hashes,
   /** They may have hidden captures. */
   partly: Hashes,

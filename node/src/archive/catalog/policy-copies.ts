@@ -4,6 +4,8 @@ import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate, isPrefix } from "../../model/takedowns/address-in-time.ts";
 import { isFetchedAddress, wrappedPage } from "../captures/record-address.ts";
+import type { Shelf } from "../history/file-state.ts";
+import { storedName } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { isVisible, type SeenCapture } from "./access.ts";
@@ -25,8 +27,9 @@ export const BY_SOURCE = `CREATE INDEX blobs_by_source ON blobs (collection, ${S
 
 const NEXT_SOURCE = `SELECT ${SOURCE} AS source FROM blobs INDEXED BY blobs_by_source
   WHERE ${IN_COLLECTION} AND ${IS_COPY} AND ${SOURCE} > :after ORDER BY ${SOURCE} LIMIT 1`;
-const OF_SOURCE = `SELECT sequence, hash, filename, size FROM blobs INDEXED BY blobs_by_source
+const OF_SOURCE = `SELECT sequence, hash, origin ->> 'peer' AS peer FROM blobs INDEXED BY blobs_by_source
   WHERE ${IN_COLLECTION} AND ${IS_COPY} AND ${SOURCE} = :source AND sequence > :after AND ${IS_NOT_OWN}
+    AND (:peer IS NULL OR origin ->> 'peer' = :peer)
   ORDER BY sequence LIMIT :limit + 0`;
 const SOURCE_OR_NULL = `iif(${IS_COPY} AND ${IS_NOT_OWN}, ${SOURCE}, NULL)`;
 const SOURCES = `SELECT hash, ${SOURCE_OR_NULL} AS source FROM json_each(:hashes) asked
@@ -43,12 +46,18 @@ const MAX_PAGES = 1_000;
 export interface CopyOfSource {
   readonly sequence: number;
   readonly hash: string;
-  readonly filename: string | undefined;
-  readonly size: number;
+  /** The node id of the archive that has delivered it. */
+  readonly peer: string;
 }
 
 /** The withdrawal of one capture. */
 export type OneCapture = Readonly<Record<keyof AddressInTime, string>>;
+
+interface InCollection {
+  readonly collection: string;
+  /** Reads the files on this shelf instead. */
+  readonly onShelf?: Shelf;
+}
 
 interface OfSource {
   readonly collection: string;
@@ -58,13 +67,15 @@ interface OfSource {
 export type PolicyCopyReads = {
   /** The node ids of the sources of a collection's copies. */
   readonly sourcesIn: (collection: string) => readonly string[];
-  /** In the order of their arrival. */
-  readonly copiesOf: (input: OfSource & { readonly after: number; readonly limit: number }) => readonly CopyOfSource[];
+  /** In the order of their arrival. @param input - with `peer`, only its deliveries */
+  readonly copiesOf: (
+    input: OfSource &
+      InCollection & { readonly peer?: string | undefined; readonly after: number; readonly limit: number },
+  ) => readonly CopyOfSource[];
   /** Has an entry for each of the files that the collection holds. That of an own file is `undefined`. */
-  readonly sourcesOf: (input: {
-    readonly collection: string;
-    readonly hashes: readonly string[];
-  }) => ReadonlyMap<string, string | undefined>;
+  readonly sourcesOf: (
+    input: InCollection & { readonly hashes: readonly string[] },
+  ) => ReadonlyMap<string, string | undefined>;
   /**
    * For each of a source's files that has captures in the ranges: the withdrawals of single captures that hide these and no
    * capture of another origin, or `whole` if there are no such withdrawals.
@@ -84,17 +95,15 @@ export function policyCopyReads(database: DatabaseSync): PolicyCopyReads {
         sources.push(String(next["source"]));
       }
     },
-    copiesOf: ({ collection, source, after, limit }) =>
+    copiesOf: ({ collection, onShelf, source, peer = null, after, limit }) =>
       prepared(database, OF_SOURCE)
-        .all({ collection, source, after, limit })
-        .map(({ sequence, hash, filename, size }) => ({
-          sequence: Number(sequence),
-          hash: String(hash),
-          filename: textOf(filename),
-          size: Number(size),
-        })),
-    sourcesOf: ({ collection, hashes }) => {
-      const rows = prepared(database, SOURCES).all({ collection, hashes: JSON.stringify(hashes) });
+        .all({ collection: storedName(collection, onShelf), source, peer, after, limit })
+        .map((row) => ({ sequence: Number(row["sequence"]), hash: String(row["hash"]), peer: String(row["peer"]) })),
+    sourcesOf: ({ collection, onShelf, hashes }) => {
+      const rows = prepared(database, SOURCES).all({
+        collection: storedName(collection, onShelf),
+        hashes: JSON.stringify(hashes),
+      });
       return new Map(rows.map(({ hash, source }) => [String(hash), textOf(source)]));
     },
     pagesToHide: (input) => {

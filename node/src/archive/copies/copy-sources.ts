@@ -21,15 +21,14 @@ const TermsSchema = Type.Object({
   isAssumed: Type.Optional(Type.Boolean()),
   /** The source has become public. That applies once the holder consents. */
   isOpening: Type.Optional(Type.Boolean()),
-  /** Whom the source has last named, and when, in epoch milliseconds. */
+  /** Whom the source has last named. */
   partners: Type.Array(Type.String()),
-  namedAt: Type.Number(),
   /** False while the source withholds all of the files. */
   isShown: Type.Boolean(),
   /** An administrator has lifted the level and the list of partners. */
   isOverruled: Type.Optional(Type.Boolean()),
-  /** The peer that has passed files on. It is asked if the source cannot be. */
-  relay: Type.Optional(Type.String()),
+  /** The peers that have passed files on. They are asked where the source is silent. */
+  relays: Type.Optional(Type.Array(Type.String())),
   /** The source's name for the collection, if it differs. */
   remote: Type.Optional(Type.String()),
   /** The ids of the changes that an administrator has declined. */
@@ -38,7 +37,7 @@ const TermsSchema = Type.Object({
 export type SourceTerms = Static<typeof TermsSchema>;
 const areTerms = lazyValidator(TermsSchema);
 
-export const NO_TERMS: SourceTerms = { isRestricted: false, partners: [], namedAt: 0, isShown: false };
+export const NO_TERMS: SourceTerms = { isRestricted: false, partners: [], isShown: false };
 const UNREADABLE: SourceTerms = { ...NO_TERMS, isRestricted: true, isShown: true };
 
 export interface SourceName {

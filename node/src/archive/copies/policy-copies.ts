@@ -4,7 +4,9 @@ import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { OWN_COPY, type PolicyCopyReads } from "../catalog/policy-copies.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
 import type { CachedEdits, EditService } from "../edits/edits.ts";
-import { storedName } from "../history/stored-names.ts";
+import type { FileName } from "../history/file-state.ts";
+import { hiddenCaptures } from "../withdrawals/hidden-captures.ts";
+import type { WithdrawnPages } from "../withdrawals/withdrawn-pages.ts";
 import { allowedBy, type CopySources, NO_TERMS, restricts, type SourceName, type SourceTerms } from "./copy-sources.ts";
 
 type Read<K extends keyof PolicyCopyReads> = (
@@ -18,6 +20,7 @@ export const POLICY_HOLDER = "policy-holder";
 export interface PolicyCopiesParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly edits: Pick<EditService, "write" | "cached" | "presentId">;
+  readonly withdrawnPages: Pick<WithdrawnPages, "of">;
   readonly collectionList: Pick<CollectionList, "all" | "overrides">;
 }
 
@@ -40,8 +43,20 @@ export class PolicyCopies {
   readonly pagesToHide: Read<"pagesToHide"> = (...asked) => this.#parts.index.read("pagesToHide", ...asked);
 
   /** Those in the trash of the collection. */
-  trashedOf(...[input, signal]: Parameters<Read<"copiesOf">>): ReturnType<Read<"copiesOf">> {
-    return this.copiesOf({ ...input, collection: storedName(input.collection, "trash") }, signal);
+  readonly trashedOf: Read<"copiesOf"> = (input, signal) => this.copiesOf({ ...input, onShelf: "trash" }, signal);
+
+  /** The files of the collection of which sources withhold pages. Nobody else may learn these pages. */
+  async withWithheldPages(collection: string, signal?: AbortSignal): Promise<ReadonlySet<string>> {
+    const { index, withdrawnPages } = this.#parts;
+    const ranges = withdrawnPages.of(collection).flatMap((page) => (page.source ? hiddenCaptures(page) : []));
+    return new Set(ranges.length === 0 ? [] : await index.read("filesEverWith", { collection, ranges }, signal));
+  }
+
+  /** Lets the source of a file in the trash limit the collection before the file is shown. @throws {StorageError} */
+  async beforeRestore({ collection, hash }: FileName): Promise<void> {
+    const source = (await this.sourcesOf({ collection, onShelf: "trash", hashes: [hash] })).get(hash);
+    if (source !== undefined)
+      await this.sources.update({ collection, source }, (terms) => terms && { ...terms, isShown: true });
   }
 
   /** Copies whose source has no entry count as having arrived under the present level of their collection. */

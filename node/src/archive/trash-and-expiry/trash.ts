@@ -2,6 +2,7 @@
 
 import type { CatalogBlob } from "../catalog/blob-row.ts";
 import type { CollectionList } from "../collections/collection-list.ts";
+import type { PolicyCopies } from "../copies/policy-copies.ts";
 import type { ChangeDetails } from "../edits/audit-log.ts";
 import type { FileHistory } from "../history/file-history.ts";
 import type { FileName } from "../history/file-state.ts";
@@ -28,6 +29,7 @@ export interface TrashItem {
 
 type TrashParts = MissedParts & {
   readonly history: FileHistory;
+  readonly policyCopies: Pick<PolicyCopies, "beforeRestore">;
   readonly trials: Pick<TrialList, "parentOf">;
   readonly collectionList: Pick<CollectionList, "trashed" | "restore" | "eraseFromTrash">;
   readonly withdrawnPages: Pick<WithdrawnPages, "withdraw">;
@@ -150,7 +152,8 @@ export class Trash {
   }
 
   /** @returns false if it is not in the trash */
-  restoreFile(file: FileName): Promise<boolean> {
+  async restoreFile(file: FileName): Promise<boolean> {
+    await this.#parts.policyCopies.beforeRestore(file);
     return this.#parts.history.bringBack(file, "trash");
   }
 

@@ -33,7 +33,7 @@ export interface Hiding {
    * array until something changes.
    */
   readonly ranges: () => readonly HiddenCaptures[];
-  /** Of withdrawn pages: without those that another archive has asked for. */
+  /** Of withdrawn pages: without those that the sources of copies withhold. */
   readonly own?: Hiding;
 }
 

@@ -24,6 +24,8 @@ interface StoredWithdrawal extends PageWithdrawal {
   readonly isDateUnknown?: boolean;
   /** Default: this archive. The reason of an owner is not stored. */
   readonly by?: Decider | undefined;
+  /** The node id of the archive that withholds this capture of its copies. */
+  readonly source?: string | undefined;
   readonly skipInCrawls?: boolean | undefined;
   readonly partOf?: string | undefined;
   readonly first?: FirstWithdrawal | undefined;
@@ -95,7 +97,7 @@ class CollectionPages implements Hiding {
   }
 
   get own(): Hiding {
-    return this.only(({ by }) => by === "archive");
+    return this.only(({ source }) => source === undefined);
   }
 
   only(isKept: (page: WithdrawnPage) => boolean): Hiding {
@@ -212,8 +214,12 @@ export class WithdrawnPages {
   }
 }
 
+/** Whether any of the withdrawals is more than the word of a source about its copies. */
+export const hasOwnPages = (pages: readonly WithdrawnPage[]): boolean =>
+  pages.some(({ source }) => source === undefined);
+
 export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdrawal, author: string): NewEdit {
-  const { address, from, to, tellReaders, isDateUnknown, skipInCrawls, partOf, first } = withdrawal;
+  const { address, from, to, tellReaders, isDateUnknown, skipInCrawls, partOf, first, source } = withdrawal;
   const value = {
     address,
     from,
@@ -224,6 +230,7 @@ export function pageWithdrawalEdit(collection: string, withdrawal: StoredWithdra
     ...(skipInCrawls && { skipInCrawls }),
     ...(partOf && { partOf }),
     ...(first && { first }),
+    ...(source && { source }),
   };
   return { kind: WITHDRAWN_PAGE, key: keyOf(collection, withdrawalId(withdrawal)), value, collection, author };
 }

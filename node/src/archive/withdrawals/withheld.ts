@@ -43,6 +43,8 @@ export interface WithheldParts {
   };
   /** Whether the erasure of a page has made a file from that original, whose takedown then does not hide the captures that it kept. */
   readonly isErasureCopy?: (original: Omit<LocalCapture, "place">, hash: string) => boolean;
+  /** Whether policies have copied files into the collection. */
+  readonly hasCopies?: (collection: string) => boolean;
   /** Those of the files that the owner of a mirror lists in its collection, whether they are stored here or not. */
   readonly signedOf: (mirror: string, hashes: readonly string[], signal: AbortSignal) => Promise<ReadonlySet<string>>;
 }
@@ -211,7 +213,7 @@ async function byState(
 ): Promise<{ readonly withdrawn: ReadonlySet<number>; readonly freed: readonly LocalCapture[] }> {
   const collections = found.length === 0 ? [] : await parts.collections();
   const known = new Set(collections.map(({ name }) => name));
-  const ours = new Set(collections.flatMap(({ name, mirror }) => (mirror === undefined ? name : [])));
+  const copying = new Set(collections.flatMap(({ name, mirror }) => (!mirror && parts.hasCopies?.(name) ? name : [])));
   const hashes = [...new Set(found.map(({ hash }) => hash))];
   const states = Map.groupBy(await parts.history.everywhere(hashes, signal), ({ hash }) => hash);
   const withdrawn = new Set<number>();
@@ -219,7 +221,7 @@ async function byState(
   const removed: LocalCapture[] = [];
   const stateOf = (one: LocalCapture) => states.get(one.hash)?.find(({ collection }) => collection === one.collection);
   // The word of a source concerns only its copies here. It may still show the file to this archive's readers itself.
-  const isBySource = (one: LocalCapture) => ours.has(one.collection) && stateOf(one)?.withdrawal?.by === "owner";
+  const isBySource = (one: LocalCapture) => copying.has(one.collection) && stateOf(one)?.withdrawal?.by === "owner";
   for (const one of found.filter((capture) => !isBySource(capture))) {
     const [all, own] = [states.get(one.hash) ?? [], stateOf(one)];
     const homes =

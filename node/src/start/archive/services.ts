@@ -135,7 +135,8 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const write = <T>(change: () => Promise<T>): Promise<T> => guardWrite(engines, change);
   const history = new FileHistory({ ...engines, write });
   const withHistory = { ...engines, history, beginsWith };
-  const trash = new Trash({ ...withHistory, trials: engines.trialList, write });
+  const policyCopies = new PolicyCopies(engines);
+  const trash = new Trash({ ...withHistory, policyCopies, trials: engines.trialList, write });
   const erasureStore = new ErasureStore(engines.edits);
   const others = otherCollections({
     captures: index,
@@ -174,7 +175,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     withdrawals: withdrawalService({ ...withHistory, trials }, others),
     trials,
     history,
-    policyCopies: new PolicyCopies(engines),
+    policyCopies,
     trash,
     erasureStore,
     comparedFiles: new ComparedFiles({ ...engines, stored }),

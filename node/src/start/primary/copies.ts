@@ -158,6 +158,7 @@ export function addCopies(node: WithGroups) {
     history: services.history,
     signedOf: followed.signedOf,
     isErasureCopy: services.erasureStore.isCopyOf,
+    hasCopies: (name) => services.policyCopies.sources.in(name).length > 0,
   });
   const search = createSearch({
     ...{ dividedOf, services, identity, registry, logger, collections, withheld },

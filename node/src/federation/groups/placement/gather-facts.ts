@@ -1,5 +1,7 @@
 /** Reads what the plan needs from the settings, the journal and the statuses of the members. */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
+import { hasOwnPages } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { isRestricted } from "../../../contract/collections/collection-rules.ts";
 import { type Placement, placedMembers } from "../../../contract/collections/placement.ts";
 import { isAmong, literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
@@ -22,7 +24,7 @@ export interface FactParts {
 }
 
 export function isRestrictedNow({ services }: Pick<FactParts, "services">, entry: CollectionConfig): boolean {
-  return isRestricted(entry) || services.withdrawnPages.of(entry.name).length > 0;
+  return isRestricted(entry) || hasOwnPages(services.withdrawnPages.of(entry.name));
 }
 
 /** One group at one moment. */

@@ -36,7 +36,8 @@ export function changeOfEdit(
     return url === undefined ? undefined : { type: "page-tags", url: url.toWellFormed(), tags: wellFormed };
   }
   const page = pageWithdrawalIn(edit);
-  if (page === undefined) return undefined;
+  // The files with the pages that a source withholds are withdrawn instead.
+  if (page === undefined || page.source !== undefined) return undefined;
   const { address, from, to, tellReaders } = page;
   const period = { ...(from && { from }), ...(to && { to }) };
   const [collection = "", id = ""] = edit.key.split("/");

@@ -22,7 +22,10 @@ import { changeOfEdit, editOfChange, PUBLISHED_KINDS } from "./change-edits.ts";
 import { type VariantServices, variantEntries } from "./variant-entries.ts";
 
 export interface TrackerParts {
-  readonly services: Pick<ArchiveServices, "edits" | "history" | "holdings" | "withdrawals" | "erasureStore"> &
+  readonly services: Pick<
+    ArchiveServices,
+    "edits" | "history" | "holdings" | "withdrawals" | "erasureStore" | "policyCopies"
+  > &
     VariantServices;
 }
 
@@ -51,6 +54,8 @@ export class FeedTracker {
     string,
     { readonly kind: string; readonly key: string; readonly change: CollectionChange }
   >();
+  /** The copies of which a source withholds pages. They count as withdrawn, because holders must not learn the pages. */
+  #withheld: ReadonlySet<string> = new Set();
   #cursor = { epoch: "", after: 0, startedMs: performance.now() };
 
   constructor(parts: TrackerParts, collection: string, feed: FeedState) {
@@ -73,6 +78,7 @@ export class FeedTracker {
   async *entries(feed: FeedState, signal: AbortSignal): AsyncGenerator<readonly FeedEntry[], void, void> {
     const { holdings } = this.#parts.services;
     let hasGone = false;
+    const ofSources = await this.#followSources(feed, signal);
     if (performance.now() - this.#cursor.startedMs > RESCAN_MS) this.#restart(this.#cursor.epoch);
     for (;;) {
       const page = await holdings.inventory(this.#collection, this.#cursor.after, signal);
@@ -87,9 +93,17 @@ export class FeedTracker {
       else {
         const shorter = hasGone ? await this.#withdrawnStarts(feed, signal) : [];
         await this.#findVariants(signal);
-        return yield [...entries, ...shorter, ...this.#editEntries()];
+        return yield [...entries, ...ofSources, ...shorter, ...this.#editEntries()];
       }
     }
+  }
+
+  async #followSources(feed: FeedState, signal: AbortSignal): Promise<readonly FeedEntry[]> {
+    const withheld = await this.#parts.services.policyCopies.withWithheldPages(this.#collection, signal);
+    // The next pass over all files lists those that are shown again.
+    if (!this.#withheld.isSubsetOf(withheld)) this.#restart(this.#cursor.epoch);
+    this.#withheld = withheld;
+    return [...withheld].flatMap((file) => withdrawalOf(feed, file, "takedown"));
   }
 
   #restart(epoch: string): void {
@@ -103,7 +117,7 @@ export class FeedTracker {
     return [
       ...fileLists(present.filter((file) => !feed.isListed(file))),
       ...present
-        .filter((file) => feed.isGone(file))
+        .filter((file) => feed.isGone(file) && !this.#withheld.has(file))
         .map((file) => ({ type: "file-withdrawal", file, withdrawn: false }) as const),
       ...states.flatMap((state) => removalOf(feed, state.hash, state)),
     ];

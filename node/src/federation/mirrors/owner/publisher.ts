@@ -9,7 +9,7 @@ import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import { PAGE_ERASURE } from "../../../archive/erasure/erasure-store.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
-import { WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import { hasOwnPages, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
 import { isRestricted } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
@@ -348,12 +348,12 @@ export class Publisher implements Component {
       openCollections: settings
         .list("collections")
         .filter((one) => one.mirror === undefined && one.holders === undefined && !isRestricted(one))
-        .flatMap((one) => (services.withdrawnPages.of(one.name).length === 0 ? one.name : [])),
+        .flatMap((one) => (hasOwnPages(services.withdrawnPages.of(one.name)) ? [] : one.name)),
       policies: settings.list("policies"),
       contributors: contributorsOf(settings, name, peers),
       enforcers: nextEnforcers((before?.enforcers ?? []).map(peers.current), needsCustody(entry), options),
       everHeldBy: [...this.#parts.confirmations.of(name).keys()],
-      hasWithdrawnPages: services.withdrawnPages.of(name).length > 0,
+      hasWithdrawnPages: hasOwnPages(services.withdrawnPages.of(name)),
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
     const owners = wireHandovers(collectionList.handovers.of(name));

@@ -50,7 +50,7 @@ export async function variantEntries(
   const entriesFor = entryFinder(withdrawnPages, collection, told, signal);
   return [
     ...(await entriesFor(rules?.ranges() ?? [], rules?.isMoving ? MONTH_DIGITS : 14)),
-    ...(await entriesFor(withdrawnPages.hiddenIn(collection)?.ranges() ?? [], 14)),
+    ...(await entriesFor(withdrawnPages.hiddenIn(collection)?.own?.ranges() ?? [], 14)),
   ];
 }
 

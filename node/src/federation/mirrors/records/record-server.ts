@@ -1,8 +1,10 @@
 /** Responds to peers about the collections that this archive owns or mirrors, and decides who may have their records. */
+
 import type { AccessPolicy } from "../../../archive/access.ts";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import type { CollectionTotals } from "../../../archive/collections/collection-totals.ts";
+import { hasOwnPages } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { literalId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { FeedBlock } from "../../../protocol/collection-feed.ts";
@@ -363,7 +365,7 @@ export class RecordServer {
   /** The feed names the withdrawn pages, also the silent ones. Anyone can become an untrusted peer. */
   #hidesWithdrawals(caller: PeerCaller, local: string): boolean {
     const { collectionList, withdrawnPages } = this.#parts.services;
-    if (caller.isTrusted || withdrawnPages.of(local).length === 0) return false;
+    if (caller.isTrusted || !hasOwnPages(withdrawnPages.of(local))) return false;
     const entry = indexOf(collectionList.all()).byName.get(local);
     // With a list of holders, only those on it are admitted at all.
     return (entry?.mirror ?? entry)?.holders === undefined;

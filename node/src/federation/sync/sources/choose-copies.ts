@@ -7,7 +7,7 @@ import type { SourcesResponse } from "../../../protocol/copy-sources.ts";
 import type { CollectionAccess } from "../../../protocol/sync-messages.ts";
 import { type PlannedTarget, selectedPeers } from "../policies/plan.ts";
 import type { PeerLists } from "../target/peer-lists.ts";
-import type { Arrival } from "./source-follower.ts";
+import type { Arrival } from "./source-terms.ts";
 
 export interface CopyChooserParts {
   readonly lists: Pick<PeerLists, "offered" | "sources">;

@@ -62,8 +62,7 @@ export function createSources(given: SourcesParts): Sources {
       const { collection, source, report } = request;
       const stamp = await statements.stampOf(collection, signal);
       const stated = await statements.withheld(caller, request, signal);
-      if (stated.access === undefined && stated.withheld.length === 0 && !holders.isNoted(caller, collection))
-        return stated;
+      if (stated.version === "") return stated;
       holders.asked(caller, collection, stamp);
       if (source === undefined) await holders.note(caller, collection, report);
       return stated;
@@ -79,7 +78,11 @@ export function createSources(given: SourcesParts): Sources {
 
 function followChanges(archive: SourceArchive, trust: SourceTrust, follower: SourceFollower, holders: PolicyHolders) {
   const levels = () =>
-    new Map(archive.collectionList.allAsWritten().map(({ name, access, networks }) => [name, `${access} ${networks}`]));
+    new Map(
+      archive.collectionList
+        .allAsWritten()
+        .map(({ name, access, networks }) => [name, JSON.stringify([access, networks])]),
+    );
   let before = levels();
   archive.settings.onChange("collections", () => {
     const earlier = before;

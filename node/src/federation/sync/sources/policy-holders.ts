@@ -74,10 +74,6 @@ export class PolicyHolders {
     return Array.from(holders, ([nodeId, report]) => ({ nodeId, report }));
   }
 
-  isNoted({ nodeId }: PeerCaller, collection: string): boolean {
-    return this.#parts.stored.get(`${collection}/${nodeId}`) !== undefined;
-  }
-
   /** Stores that the peer has copies. A full volume must not keep it from getting files, so this never rejects. */
   async note({ nodeId, isTrusted }: PeerCaller, collection: string, report?: HolderReport): Promise<void> {
     const { edits, stored, logger } = this.#parts;

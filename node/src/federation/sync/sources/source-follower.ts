@@ -4,12 +4,13 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import { NO_TERMS, type SourceName, sourceKey, sourceNamed } from "../../../archive/copies/copy-sources.ts";
+import { type SourceName, sourceKey, sourceNamed } from "../../../archive/copies/copy-sources.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
 import type { HolderReport } from "../../../protocol/copy-sources.ts";
 import { SourceCheck, type SourceCheckParts } from "./source-check.ts";
+import { type Arrival, termsWith } from "./source-terms.ts";
 import type { Waiting, WithheldFiles } from "./withheld-files.ts";
 
 export interface SourceFollowerParts extends SourceCheckParts {
@@ -17,16 +18,6 @@ export interface SourceFollowerParts extends SourceCheckParts {
   readonly files: WithheldFiles;
   readonly logger: Pick<Logger, "error">;
   readonly monotonicMs: () => number;
-}
-
-/** Where the files of one request come from. */
-export interface Arrival extends SourceName {
-  /** The node id of the archive that sends them. */
-  readonly peer: string;
-  readonly isRestricted: boolean;
-  /** The peer states no level. */
-  readonly isAssumed: boolean;
-  readonly remote: string | undefined;
 }
 
 interface Followed {
@@ -37,6 +28,8 @@ interface Followed {
   /** How long the last check took. */
   tookMs: number;
   failures: ReadonlyMap<string, unknown>;
+  /** The relays that were asked in the last minutes, and have given no reason to ask again. */
+  readonly asked: Map<string, number>;
   waiting?: Waiting;
   reported?: HolderReport;
 }
@@ -48,6 +41,7 @@ const BATCH_MS = 200;
 const BUSY_SHARE = 0.2;
 /** A transfer that keeps failing must not add and remove its source each time. */
 const KEEP_MS = 2 * 3_600_000;
+const RELAY_MS = 5 * 60_000;
 const COUNT_MS_PER_NOTE = 10;
 
 export class SourceFollower {
@@ -85,6 +79,7 @@ export class SourceFollower {
   /** Checks the copies that a peer has delivered into a collection. @throws {StorageError}; its failure to answer */
   async follow(collection: string, peer: string, signal: AbortSignal): Promise<void> {
     for (const name of this.#informedBy(peer).filter((one) => one.collection === collection)) {
+      this.#of(name).asked.delete(peer);
       await this.queue.run(sourceKey(name), signal);
       const { failures } = this.#of(name);
       if (failures.has(peer)) throw failures.get(peer);
@@ -93,8 +88,11 @@ export class SourceFollower {
 
   /** @param remote - the peer's name for the collection; absent: all */
   peerChanged(peer: string, remote?: string): void {
-    for (const one of this.#informedBy(peer))
-      if (remote === undefined || [one.collection, one.remote].includes(remote)) this.#soon(one);
+    for (const one of this.#informedBy(peer, remote !== undefined)) {
+      if (remote !== undefined && ![one.collection, one.remote].includes(remote)) continue;
+      this.#of(one).asked.delete(peer);
+      this.#soon(one);
+    }
   }
 
   /** @param collection - whose rules have changed */
@@ -118,22 +116,14 @@ export class SourceFollower {
     running.defer(() => {
       followed.transfers -= 1;
       followed.transferredMs = monotonicMs();
+      followed.asked.delete(arrival.peer);
       this.#soon(arrival);
     });
     const isDirect = archive.edits.presentId(arrival.source) === arrival.peer;
     const isNew = this.#sources.get(arrival) === undefined;
     const hasFiles = isNew && (await archive.policyCopies.copiesOf({ ...arrival, after: 0, limit: 1 })).length > 0;
-    await this.#sources.update(arrival, (stored) => {
-      const first = { ...NO_TERMS, ...(arrival.isAssumed && { isAssumed: true }) };
-      const { remote, ...terms } = stored ?? (hasFiles ? archive.policyCopies.termsOf(arrival) : first);
-      const name = isDirect ? undefined : stored === undefined ? arrival.remote : remote;
-      return {
-        ...terms,
-        isRestricted: terms.isRestricted || arrival.isRestricted,
-        ...(!isDirect && { relay: arrival.peer }),
-        ...(name !== undefined && { remote: name }),
-      };
-    });
+    const before = hasFiles ? archive.policyCopies.termsOf(arrival) : undefined;
+    await this.#sources.update(arrival, (stored) => termsWith(stored ?? before, arrival, isDirect));
     // Otherwise the collection would be closed to the source's partners until they are known.
     if (isNew && arrival.isRestricted) await this.queue.run(sourceKey(arrival)).catch(() => undefined);
     await this.#sources.update(arrival, (terms) => terms && { ...terms, isShown: true });
@@ -149,11 +139,13 @@ export class SourceFollower {
     return waiting;
   }
 
-  #informedBy(peer: string) {
+  /** @param isAnnounced - the announcement of a relay counts even while the source seems to answer */
+  #informedBy(peer: string, isAnnounced = false) {
     const { presentId } = this.#parts.archive.edits;
-    return this.#sources
-      .all()
-      .filter(({ source, relay = source }) => [source, relay].some((id) => presentId(id) === peer));
+    return this.#sources.all().filter((one) => {
+      const relays = isAnnounced ? (one.relays ?? []) : this.#of(one).check.relays;
+      return [one.source, ...relays].some((id) => presentId(id) === peer);
+    });
   }
 
   #soon(name: SourceName): void {
@@ -163,7 +155,7 @@ export class SourceFollower {
   #of({ collection, source }: SourceName): Followed {
     return this.#followed.getOrInsertComputed(sourceKey({ collection, source }), () => ({
       check: new SourceCheck({ collection, source }, this.#parts),
-      ...{ transfers: 0, transferredMs: Number.NEGATIVE_INFINITY, tookMs: 0, failures: new Map() },
+      ...{ transfers: 0, transferredMs: Number.NEGATIVE_INFINITY, tookMs: 0, failures: new Map(), asked: new Map() },
     }));
   }
 
@@ -192,7 +184,12 @@ export class SourceFollower {
     }
     const followed = this.#of(name);
     const beganMs = monotonicMs();
-    followed.failures = await followed.check.run(declared, signal);
+    const isDue = (relay: string): boolean => {
+      if (beganMs - (followed.asked.get(relay) ?? Number.NEGATIVE_INFINITY) < RELAY_MS) return false;
+      followed.asked.set(relay, beganMs);
+      return true;
+    };
+    followed.failures = await followed.check.run(declared, isDue, signal);
     followed.tookMs = followed.failures.size > 0 ? 0 : monotonicMs() - beganMs;
     followed.waiting = await this.#parts.files.count(name, signal);
     await this.#noteShown(name, followed, signal);
@@ -235,10 +232,10 @@ export class SourceFollower {
   }
 
   async #report(name: SourceName, followed: Followed, signal: AbortSignal): Promise<void> {
-    const { check, waiting, failures } = followed;
-    if (check.applied === undefined || waiting === undefined || failures.size > 0) return;
+    const { check, waiting } = followed;
+    if (check.applied === undefined || waiting === undefined) return;
     const overruled = waiting.isOverruled || this.#sources.get(name)?.isOverruled === true;
-    const report = { applied: check.applied, overruled, keeps: waiting.deletions.files > 0 || check.keepsErasedPages };
+    const report = { applied: check.applied, overruled, keeps: waiting.keeps || check.keepsErasedPages };
     if (isDeepStrictEqual(report, followed.reported)) return;
     // The next check repeats it.
     await check.report(report, signal).then(

@@ -1,9 +1,34 @@
 /** Decides what follows at a holder from the access level that a source states. Pure. */
-import type { SourceTerms } from "../../../archive/copies/copy-sources.ts";
+import { NO_TERMS, type SourceName, type SourceTerms } from "../../../archive/copies/copy-sources.ts";
 import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
-import type { WithheldResponse } from "../../../protocol/copy-sources.ts";
 
-type Stated = Pick<WithheldResponse, "access" | "partners" | "named_at">;
+/** Where the files of one request come from. */
+export interface Arrival extends SourceName {
+  /** The node id of the archive that sends them. */
+  readonly peer: string;
+  readonly isRestricted: boolean;
+  /** The peer states no level. */
+  readonly isAssumed: boolean;
+  readonly remote: string | undefined;
+}
+
+/** @param isDirect - the source itself sends the files */
+export function termsWith(before: SourceTerms | undefined, arrival: Arrival, isDirect: boolean): SourceTerms {
+  const { remote, ...terms } = before ?? {
+    ...NO_TERMS,
+    ...(arrival.isAssumed && { isAssumed: true }),
+    remote: arrival.remote,
+  };
+  const isRestricted = terms.isRestricted || arrival.isRestricted;
+  if (isDirect) return { ...terms, isRestricted };
+  const relays = [...new Set([...(terms.relays ?? []), arrival.peer])];
+  return { ...terms, isRestricted, relays, ...(remote !== undefined && { remote }) };
+}
+
+interface Stated {
+  readonly access?: CollectionRules["access"] | undefined;
+  readonly partners?: readonly string[] | undefined;
+}
 
 /** Whether the rules let people read who have no role in the archive. */
 export const admitsAnyone = ({ access, networks = [] }: CollectionRules): boolean =>
@@ -21,21 +46,11 @@ export function isClosedByLevel(terms: SourceTerms, { access, partners }: Stated
   return partners === undefined || admitsAnyone(declared);
 }
 
-/** @param isFromSource - false if another holder has passed it on, so that it may be outdated */
-export function termsAfter(
-  terms: SourceTerms,
-  stated: Stated,
-  declared: CollectionRules,
-  isFromSource: boolean,
-): SourceTerms {
+export function termsAfter(terms: SourceTerms, stated: Stated, declared: CollectionRules): SourceTerms {
   const { isAssumed, isOpening: _isOpening, ...rest } = terms;
-  const { access, partners = [], named_at: namedAt = terms.namedAt } = stated;
-  if (access === undefined || isClosedByLevel(terms, stated, declared)) return terms;
-  if (access === "Public") {
-    if (!terms.isRestricted) return rest;
-    return isAssumed === true && isFromSource ? { ...rest, isRestricted: false } : { ...rest, isOpening: true };
-  }
-  const isSame = new Set(partners).symmetricDifference(new Set(terms.partners)).size === 0;
-  const isOutdated = !isFromSource && (stated.partners === undefined || namedAt <= terms.namedAt);
-  return { ...rest, isRestricted: true, ...(!isSame && !isOutdated && { partners, namedAt }) };
+  const { access, partners = [] } = stated;
+  if (access === undefined || (!terms.isRestricted && isClosedByLevel(terms, stated, declared))) return terms;
+  if (access !== "Public") return { ...rest, isRestricted: true, partners: partners.toSorted() };
+  if (!terms.isRestricted) return rest;
+  return isAssumed === true ? { ...rest, isRestricted: false } : { ...rest, isOpening: true };
 }

@@ -3,9 +3,21 @@ import { hash, type KeyObject, sign } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
 import { hiddenRangesOf, scopeOf } from "../../../archive/catalog/access.ts";
-import { isClosedBriefly } from "../../../archive/collections/mirror-states.ts";
-import { allowedBy, type CopySource, restricts } from "../../../archive/copies/copy-sources.ts";
-import { hidesCaptures, rulesOf } from "../../../contract/collections/collection-rules.ts";
+import { isClosedBriefly, isMirror } from "../../../archive/collections/mirror-states.ts";
+import { type CopySource, restricts } from "../../../archive/copies/copy-sources.ts";
+import type { KnownFile } from "../../../archive/history/file-history.ts";
+import {
+  type HiddenCaptures,
+  type Hiding,
+  hiddenCaptures,
+  hidingOf,
+} from "../../../archive/withdrawals/hidden-captures.ts";
+import {
+  CLOSED_RULES,
+  type CollectionRules,
+  hidesCaptures,
+  rulesOf,
+} from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
 import {
   COPY_SOURCES,
@@ -39,6 +51,13 @@ export interface StatementParts {
 
 type Verdicts = Pick<WithheldResponse, "offered" | "partly" | "withheld">;
 type Stated = Omit<WithheldResponse, "version" | "newest">;
+
+interface Judged extends Pick<WithheldRequest, "collection"> {
+  readonly hashes: readonly string[];
+  readonly access: CollectionRules["access"];
+  readonly ranges: readonly HiddenCaptures[];
+  readonly isWithheld: (file: KnownFile) => boolean;
+}
 
 const HOUR_MS = 3_600_000;
 const NOTHING: Verdicts = { offered: [], partly: [], withheld: [] };
@@ -91,21 +110,34 @@ export class Statements {
   /** Whoever knows no file of a collection that it may not read gets the same response as for one that does not exist. */
   async withheld(caller: PeerCaller, request: WithheldRequest, signal: AbortSignal): Promise<WithheldResponse> {
     const { blobs, policyCopies } = this.#parts.archive;
-    const { collection, source, hashes } = request;
+    const { collection, source } = request;
     const relayed = source === undefined ? undefined : policyCopies.sources.find(collection, source);
     // Read first: a change in between then only makes the holder ask again.
     const version = await this.versionOf(collection, caller.isTrusted, signal, relayed);
-    const last = await blobs.blobs(collection, { limit: 1, after: undefined }, signal);
-    const newest = this.#opaque([collection, last?.blobs[0]?.hash, last?.blobs[0]?.receivedAt]);
-    const entry = this.#entryOf(collection);
-    if (source === undefined || entry?.mirror !== undefined)
-      return { version, newest, ...(await this.#ofOwn(caller, collection, hashes, signal)) };
-    return { version, newest, ...(relayed ? await this.#ofRelayed(caller, relayed, hashes, signal) : NOTHING) };
+    const [last] = (await blobs.blobs(collection, { limit: 1, after: undefined }, signal))?.blobs ?? [];
+    const stated = await this.#stated(caller, request, relayed, signal);
+    if (stated.access === undefined && !isAnyKnown(stated)) return { version: "", newest: "", ...NOTHING };
+    return { version, newest: this.#opaque([collection, last?.hash, last?.receivedAt]), ...stated };
+  }
+
+  async #stated(
+    caller: PeerCaller,
+    { collection, source, hashes }: WithheldRequest,
+    relayed: CopySource | undefined,
+    signal: AbortSignal,
+  ): Promise<Stated> {
+    const { archive, files } = this.#parts;
+    const state = archive.mirrorStates.all.get(collection);
+    if (isMirror(state)) return this.#ofMirror(collection, state.rules, hashes, signal);
+    if (source === undefined) return this.#ofOwn(caller, collection, hashes, signal);
+    // Only the word of the source is passed on. This archive's own takedowns do not concern the copies of others.
+    const verdicts = relayed === undefined ? NOTHING : await files.heard(relayed, hashes, signal);
+    return isAnyKnown(verdicts) ? { ...verdicts, access: relayed?.isRestricted ? "Federation" : "Public" } : NOTHING;
   }
 
   /** Changes with the rules and withdrawals of the collection, and is the same after a restart. */
   async versionOf(collection: string, isPartner: boolean, signal: AbortSignal, relayed?: CopySource): Promise<string> {
-    const { withdrawals, withdrawnPages } = this.#parts.archive;
+    const { mirrorStates, withdrawals, withdrawnPages } = this.#parts.archive;
     const entry = this.#entryOf(collection);
     const pages = withdrawnPages.of(collection);
     const ofPages = this.#pageDigests.getOrInsertComputed(pages, () =>
@@ -113,7 +145,16 @@ export class Statements {
     );
     const ages = entry !== undefined && hidesCaptures({ ...entry, exclude: [] }) && this.#hour;
     const last = await withdrawals.lastIn(collection, signal);
-    return this.#opaque([collection, entry && rulesOf(entry), ofPages, ages, last, isPartner, relayed]);
+    return this.#opaque([
+      collection,
+      entry && rulesOf(entry),
+      mirrorStates.all.get(collection)?.rules,
+      ofPages,
+      ages,
+      last,
+      isPartner,
+      relayed,
+    ]);
   }
 
   /** Changes with all that holders must hear of at once. */
@@ -129,33 +170,27 @@ export class Statements {
     hashes: readonly string[],
     signal: AbortSignal,
   ): Promise<Stated> {
-    const { history, withdrawnPages } = this.#parts.archive;
-    const entry = this.#entryOf(collection);
-    const states = await history.states(collection, hashes, signal);
-    const known = [...states.values()].filter(({ isHeld, cause }) => isHeld || cause !== undefined);
-    if (entry === undefined || entry.access === "Private")
-      return { ...NOTHING, withheld: known.map((file) => file.hash) };
-    const ranges = hiddenRangesOf(scopeOf(entry, new Date(this.#hour), withdrawnPages.hiddenIn(collection)));
-    const shown = known.flatMap((file) => (file.hiddenBy === undefined ? file.hash : []));
-    const partly = new Set(await withdrawnPages.mayHaveCaptures(collection, shown, ranges, signal));
-    const verdicts = {
-      offered: shown.filter((file) => !partly.has(file)),
-      partly: [...partly],
-      withheld: known.flatMap((file) => (file.hiddenBy === undefined ? [] : file.hash)),
-    };
-    const { access, mirror } = entry;
-    if (!caller.isTrusted || mirror !== undefined) return { ...verdicts, ...(isAnyKnown(verdicts) && { access }) };
+    const { policyCopies, withdrawnPages } = this.#parts.archive;
+    const entry = this.#entryOf(collection) ?? CLOSED_RULES;
+    const ranges = this.#hiddenUnder(entry, withdrawnPages.hiddenIn(collection)?.own);
+    // A copy that an earlier release has passed on counts as this archive's at the caller.
+    const ofSources = hashes.length === 0 ? undefined : await policyCopies.withWithheldPages(collection, signal);
+    const isWithheld = ({ hash: file, hiddenBy }: KnownFile) => hiddenBy !== undefined || ofSources?.has(file) === true;
+    const verdicts = await this.#verdicts({ collection, hashes, access: entry.access, ranges, isWithheld }, signal);
+    const { access } = entry;
+    if (access === "Private") return verdicts;
+    if (!caller.isTrusted) return { ...verdicts, ...(isAnyKnown(verdicts) && { access }) };
     const partners = this.#parts.partners().slice(0, COPY_SOURCES.partners);
     const replaced = await this.#replacedAmong(collection, verdicts.withheld, signal);
     // A page can be withdrawn although this archive has lost its file.
-    const needsRanges = partly.size + replaced.length > 0 || known.length < states.size;
+    const needsRanges = verdicts.offered.length + verdicts.withheld.length - replaced.length < hashes.length;
     const hidden = ranges.map(({ keyFrom, keyTo, timeFrom, timeTo }) => ({
       ...{ key_from: keyFrom, key_to: keyTo, time_from: timeFrom, time_to: timeTo },
     }));
     return {
       ...verdicts,
       access,
-      ...(access === "Federation" && { partners, named_at: this.#parts.nowMs() }),
+      ...(access === "Federation" && { partners }),
       ...(needsRanges && fitsResponse(hidden) && { hidden, replaced }),
     };
   }
@@ -174,15 +209,36 @@ export class Statements {
     return pairs.filter(({ by }) => states.get(by)?.isShown);
   }
 
-  /** Passes on only the word of the source. This archive's own takedowns do not concern the copies of others. */
-  async #ofRelayed(caller: PeerCaller, from: CopySource, hashes: readonly string[], signal: AbortSignal) {
-    const { archive, files } = this.#parts;
-    const verdicts = await files.heard(from, hashes, signal);
-    const isNamed = allowedBy(from, archive.edits.presentId).has(caller.nodeId);
-    const stated: Stated = from.isRestricted
-      ? { ...verdicts, access: "Federation", ...(isNamed && { partners: from.partners, named_at: from.namedAt }) }
-      : { ...verdicts, access: "Public" };
-    return isNamed || isAnyKnown(verdicts) ? stated : NOTHING;
+  /** Passes on only the word of the owner. @param rules - the owner's; absent before its first record */
+  async #ofMirror(
+    collection: string,
+    rules: CollectionRules | undefined,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ) {
+    if (rules === undefined) return NOTHING;
+    const pages = this.#parts.archive.withdrawnPages.of(collection).filter(({ by }) => by === "owner");
+    const ranges = this.#hiddenUnder(rules, hidingOf(pages.flatMap((page) => hiddenCaptures(page))));
+    const isWithheld = ({ hiddenBy, withdrawal }: KnownFile) => hiddenBy !== undefined && withdrawal?.by === "owner";
+    const { access } = rules;
+    const verdicts = await this.#verdicts({ collection, hashes, access, ranges, isWithheld }, signal);
+    return { ...verdicts, ...(isAnyKnown(verdicts) && access !== "Private" && { access }) };
+  }
+
+  async #verdicts({ collection, hashes, access, ranges, isWithheld }: Judged, signal: AbortSignal): Promise<Verdicts> {
+    const { history, withdrawnPages } = this.#parts.archive;
+    const states = [...(await history.states(collection, hashes, signal)).values()];
+    const known = states.filter(({ isHeld, cause }) => isHeld || cause !== undefined);
+    const withheld = new Set(known.flatMap((file) => (access === "Private" || isWithheld(file) ? file.hash : [])));
+    const shown = known.flatMap((file) => (withheld.has(file.hash) || file.hiddenBy !== undefined ? [] : file.hash));
+    const partly = new Set(
+      shown.length === 0 ? [] : await withdrawnPages.mayHaveCaptures(collection, shown, ranges, signal),
+    );
+    return { offered: shown.filter((file) => !partly.has(file)), partly: [...partly], withheld: [...withheld] };
+  }
+
+  #hiddenUnder(rules: CollectionRules, pages: Hiding | undefined): readonly HiddenCaptures[] {
+    return hiddenRangesOf(scopeOf({ ...rules, name: "" }, new Date(this.#hour), pages));
   }
 
   #entryOf(collection: string): CollectionConfig | undefined {

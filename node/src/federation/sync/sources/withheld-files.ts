@@ -36,6 +36,8 @@ export interface Waiting {
   readonly deletions: Backlog;
   readonly reopenings: Backlog;
   readonly isOverruled: boolean;
+  /** It stores a withheld file, also one that a user has moved to the trash. */
+  readonly keeps: boolean;
   readonly notes: number;
 }
 
@@ -74,7 +76,7 @@ export class WithheldFiles {
       const note = noteAfter(before, added === undefined ? { ...verdict, hidden: "whole" } : verdict);
       for (const page of added ?? []) {
         withdrawn.add(withdrawalId(page));
-        edits.push(pageWithdrawalEdit(name.collection, { ...page, ...BY_SOURCE }, ""));
+        edits.push(pageWithdrawalEdit(name.collection, { ...page, ...BY_SOURCE, source: name.source }, ""));
       }
       edits.push(...noteEdits(name, verdict.hash, before, note));
       if (note.whole === "hiding") leaving.set(verdict.hash, note);
@@ -83,12 +85,14 @@ export class WithheldFiles {
     await this.#moveToTrash(name, leaving);
   }
 
-  /** Counts what waits for consent, and drops the liftings that have nothing left to show. @throws {StorageError} */
+  /** Counts what waits for consent. Also hides the files that have come back from the trash, and drops the liftings that have nothing left to show. @throws {StorageError} */
   async count(name: SourceName, signal: AbortSignal): Promise<Waiting> {
+    const left = [...(await this.noted(name, signal))].filter(([, { whole }]) => whole === "hiding");
+    await this.#moveToTrash(name, new Map(left));
     const pages = new Map(this.#parts.archive.withdrawnPages.of(name.collection).map((page) => [page.id, page]));
     const [deletions, reopenings] = [new Tally(), new Tally()];
     const all = (await this.#withStates(name, signal)).map(({ file, note }) => {
-      return { file, before: note, note: noteLeft(note, file, (id) => pages.get(id)?.by === "owner") };
+      return { file, before: note, note: noteLeft(note, file, (id) => pages.get(id)?.source !== undefined) };
     });
     for (const { file, note } of all.filter((one) => isInTrash(one.file))) {
       const { filename = file.hash, size = 0 } = file.kept.trash ?? {};
@@ -99,8 +103,9 @@ export class WithheldFiles {
     const isOverruled = all.some(
       ({ file, note }) => file.isHeld && (note.whole === "withheld" || note.pages.some((id) => !pages.has(id))),
     );
+    const keeps = all.some(({ file, note }) => file.hasBytes && (note.whole ?? "lifted") !== "lifted");
     await this.#write(all.flatMap(({ file, before, note }) => noteEdits(name, file.hash, before, note)));
-    return { deletions: deletions.result(), reopenings: reopenings.result(), isOverruled, notes: all.length };
+    return { deletions: deletions.result(), reopenings: reopenings.result(), isOverruled, keeps, notes: all.length };
   }
 
   /** Shows what `count` has just counted as reopenings. @throws {StorageError} */
@@ -137,9 +142,10 @@ export class WithheldFiles {
     const held = [...states.values()].filter(({ isHeld }) => isHeld);
     await this.#write(held.map((file) => ({ ...reviewEdit(file), author: name.source })));
     for (const { hash } of held) await withdraw(name.collection, hash, WITHOUT_WAITING, IN_TRASH);
-    await this.#write(
-      [...notes].flatMap(([hash, note]) => noteEdits(name, hash, note, { ...note, whole: "withheld" })),
+    const done = [...notes].filter(([hash]) =>
+      [states.get(hash) ?? []].flat().some((file) => file.isHeld || isInTrash(file)),
     );
+    await this.#write(done.flatMap(([hash, note]) => noteEdits(name, hash, note, { ...note, whole: "withheld" })));
   }
 
   async #write(edits: readonly NewEdit[]): Promise<void> {

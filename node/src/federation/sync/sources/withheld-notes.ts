@@ -12,11 +12,13 @@ import { lazyValidator } from "../../../platform/lazy-validator.ts";
 export const WITHHELD_COPY = "withheld-copy";
 
 const NoteSchema = Type.Object({
-  /** `hiding`: it may not be in the trash yet. */
+  /** `hiding`: it is yet to be moved to the trash, or a user had moved it there. */
   whole: Type.Optional(Type.Enum(["hiding", "withheld", "lifted"])),
   /** The ids of page withdrawals. */
   pages: Type.Array(Type.String()),
   liftedPages: Type.Array(Type.String()),
+  /** Only a relay has spoken. It may know less than the source, so it lifts nothing that the source has said. */
+  isRelayed: Type.Optional(Type.Literal(true)),
 });
 export type Note = Static<typeof NoteSchema>;
 export const isNote = lazyValidator(NoteSchema);
@@ -28,12 +30,20 @@ export interface Verdict {
   readonly hidden: readonly OneCapture[] | "whole";
   /** Whatever else was hidden may be shown again. */
   readonly isComplete: boolean;
+  readonly isRelayed: boolean;
 }
 
 export const isInTrash = ({ withdrawal, kept }: FileState): boolean =>
   withdrawal?.by === "owner" && kept.trash !== undefined;
 
-export function noteAfter(before: Note, { hidden, isComplete }: Verdict): Note {
+export function noteAfter({ isRelayed: wasRelayed, ...before }: Note, verdict: Verdict): Note {
+  const isFirst = isDeepStrictEqual(before, NO_NOTE);
+  const isRelayed = verdict.isRelayed && (isFirst || wasRelayed === true);
+  const after = withVerdict(before, { ...verdict, isComplete: verdict.isComplete && isRelayed === verdict.isRelayed });
+  return isRelayed && !isDeepStrictEqual(after, NO_NOTE) ? { ...after, isRelayed } : after;
+}
+
+function withVerdict(before: Note, { hidden, isComplete }: Verdict): Note {
   if (hidden === "whole") return { ...before, whole: before.whole === "withheld" ? "withheld" : "hiding" };
   const pages = new Set([...hidden.map(withdrawalId), ...(isComplete ? [] : before.pages)]);
   const liftedPages = new Set([...before.liftedPages, ...before.pages]).difference(pages);
@@ -46,7 +56,9 @@ export function noteLeft(note: Note, file: FileState, isHidden: (page: string) =
   const liftedPages = note.liftedPages.filter(isHidden);
   if (!file.hasBytes && liftedPages.length === 0) return NO_NOTE;
   const whole = note.whole === "lifted" && !isInTrash(file) ? undefined : note.whole;
-  return { ...(whole && { whole }), pages: note.pages, liftedPages };
+  if (whole === undefined && note.pages.length + liftedPages.length === 0) return NO_NOTE;
+  const { whole: _whole, ...rest } = note;
+  return { ...rest, ...(whole && { whole }), liftedPages };
 }
 
 /** What the source has last said about a file. The note of an erased one is gone. */

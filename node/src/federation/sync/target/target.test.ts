@@ -21,6 +21,8 @@ test.each([
     lists: { offered: async () => ({ collections: new Map([["web", access]]), restricted: new Set() }) },
     meter: new TransferMeter(() => 0),
     isMirror: () => false,
+    holdings: { heldOf: async () => new Set() },
+    sources: { chooser: { choose: async () => new Map([[LEFT.hash, { origin: { kind: "peer" } }]]) } },
     items: { fetch: async () => ({ kind: "held", fetched: ++fetched }) },
     small: { supportsBatches: () => false },
     accessOf: () => "Public",
