@@ -71,9 +71,13 @@ export function plainIdentity(endpoint: string, certificate: string) {
     expires_at: nowMs + DAY_MS,
   };
   const signed = { record, sig: signature("peer-record", record, service.privateKey) };
-  const introduction: Introduction = { ...offer, version: "1.0", record: signed };
+  return identityOf({ ...offer, version: "1.0", record: signed }, service.privateKey);
+}
+
+/** What a caller needs for a handshake. */
+export function identityOf(introduction: Introduction, serviceKey: KeyObject) {
   const prove = (domain: string, transcript: object): string =>
-    signature(domain, withRecordOf(introduction, transcript), service.privateKey);
+    signature(domain, withRecordOf(introduction, transcript), serviceKey);
   return { introduction, prove };
 }
 
