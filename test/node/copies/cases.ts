@@ -83,7 +83,7 @@ export function casesIn(federation: Federation): readonly Case[] {
     .filter((one) => isDistinct(federation, one));
 }
 
-/** The same seed gives the same cases. Restrictions after the copy come first in three of four, because they show the most. */
+/** The same seed gives the same cases. It prefers restrictions after the copy, because they have more effects. */
 export function drawn(federation: Federation, count: number, seed: number): readonly Case[] {
   const random = randomFrom(seed + FEDERATIONS.indexOf(federation));
   const weightOf = ({ restriction }: Case): number => (restriction?.when === "after" ? 3 : 1);

@@ -1,9 +1,9 @@
-/** The cases that have leaked, and some that the seed chooses. docs/internals/tests.md describes the enumeration. */
+/** The cases that have leaked, and some that the seed chooses. `cases.ts` describes the enumeration. */
 import { testSeed } from "../../testkit/seeded-random.ts";
 import { casesIn, drawn, FEDERATIONS, named, nameOfCase, nameOfFederation } from "./cases.ts";
 import { testFederation } from "./scenario.ts";
 
-const DRAWN = 3;
+const DRAWN = 4;
 const FIXED = {
   "chain, no block": [
     "A Public, B Public, C Public, C from B with copies, erasure after",
@@ -11,6 +11,7 @@ const FIXED = {
   ],
   "triangle, whitelist has C, A blocks C after": [
     "A Federation, B Federation, C Federation, C from A and B, no restriction",
+    "A Public, B Federation then Public, C Federation then Public, C from A and B, federation after",
   ],
   "triangle, whitelist has C, C blocks A before": [
     "A Public, B Public, C Public, C from A and B with copies, no restriction",

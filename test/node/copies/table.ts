@@ -69,6 +69,11 @@ export class Relations {
     return name !== "C" || (isListed && !this.blocks("A"));
   }
 
+  /** Whether C tries to call A, and A refuses it. */
+  refuses(name: Name): boolean {
+    return this.#federation.shape === "triangle" && !this.isPartner(name) && !this.blocks("C");
+  }
+
   areInContact(one: Name, other: Name): boolean {
     if (one === other || ([one, other].includes("A") && !this.isSourceUp)) return false;
     return [one, other].includes("B") || (this.isPartner("C") && !this.blocks("C"));
@@ -171,13 +176,15 @@ export class Table {
   /** The holder accepts every opening that it is asked about. */
   consent(holder: Holder): void {
     const wasPublic = this.#isPublic(holder);
+    // A holder that the source refuses may distrust a lifting that B passes on.
+    const hears = all(this.#hears[holder], any(!this.#relations.refuses(holder), EITHER));
     for (const file of FILES) {
       const copy = this.#copies[holder][file];
       // A source that has become public may also free the copies that arrived under `Federation`.
       const mayBeFreed = this.#isPublic(file === "own" ? "B" : "A") !== NO;
       // It is left open whether restricted copies return at a former partner, or to a collection that is public by now.
       const mayKeep = all(this.#relations.isPartner(holder), not(wasPublic));
-      const stays = not(all(this.#hears[holder], any(mayKeep, not(copy.arrivedRestricted), EITHER)));
+      const stays = not(all(hears, any(mayKeep, not(copy.arrivedRestricted), EITHER)));
       copy.hidden = all(copy.hidden, stays);
       copy.hidesTarget = all(copy.hidesTarget, stays);
       if (mayBeFreed) copy.arrivedRestricted = all(copy.arrivedRestricted, EITHER);
