@@ -255,7 +255,8 @@ test("a restart with all these peers present writes nothing", async () => {
   const before = asked();
   await operator.restart();
   await waitUntil("both pods to be asked", () => asked() >= before + 2, DEADLINE);
-  expect(await world.quiet()).toBe(writes);
+  await world.quiet();
+  expect((await world.writes()).slice(writes).map(({ objectRef }) => objectRef)).toEqual([]);
 });
 
 test("a Memento archive reaches the pods as a setting, is never trusted, and is ready only on their evidence", async () => {

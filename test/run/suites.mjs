@@ -18,7 +18,7 @@ const FOLDERS = {
   archive: ["node/src/archive", "test/node/archive"],
   buckets: ["test/node/buckets"],
   collect: ["node/src/collect", "test/node/collect", "test/node/campaigns"],
-  federation: ["node/src/federation", "test/node/federation"],
+  federation: ["node/src/federation", "test/node/federation", "test/node/copies"],
   groups: ["test/node/groups", "test/node/consortium"],
   losses: ["test/node/losses"],
   mirrors: ["test/node/mirrors"],

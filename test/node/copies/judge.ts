@@ -37,7 +37,7 @@ function bodyOf(path: string, status: number, text: string): string {
 }
 
 /** A session at another archive, with the keys and the record of the caller. */
-async function sessionOf({ place }: MirrorArchive, at: MirrorArchive): Promise<PlainClient> {
+export async function sessionOf({ place }: MirrorArchive, at: MirrorArchive): Promise<PlainClient> {
   const files = dataFiles(place.dataDir);
   const record = JSON.parse(await readFile(files.ownRecord, "utf8")) as Introduction["record"] & {
     record: Introduction;

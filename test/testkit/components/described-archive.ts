@@ -50,7 +50,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
   const { damagedFile, mirrors = [], failedCrawls = [], unusableSessions = [] } = archive;
   const failed = { owner: "file", state: "unreachable", settings: {} };
   const services = {
-    collectionList: { all: () => archive.collections.map((name) => ({ name })) },
+    collectionList: { all: () => archive.collections.map((name) => ({ name })), allAsWritten: () => [] },
     hollowRevisits: { summaryOf: () => undefined },
     holdings: { filesOf: async () => damagedFile?.collections.map((collection) => ({ collection })) },
     blobs: { blob: async () => ({ ...damagedFile, fault: damagedFile?.isMissing ? "missing" : "damaged" }) },
@@ -67,6 +67,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
     collectionHolders: { full: () => [], plain: () => [] },
+    policyProgress: { sources: { consents: { list: () => [] } } },
     mirrorFiles: async () => undefined,
     groups: { views: () => [] },
     campaigns: { all: () => [] },

@@ -17,7 +17,7 @@ export interface CopyChooserParts {
   readonly presentId: PresentId;
   /** The present and former node ids of this archive. */
   readonly ownIds: () => readonly string[];
-  /** The node ids of the blocked archives. */
+  /** The node ids of the blocked archives. It also has the retired ids of the others. */
   readonly blocked: () => readonly string[];
 }
 
@@ -71,7 +71,7 @@ export class CopyChooser {
     const { presentId, ownIds, blocked, sources, accessOf } = this.#parts;
     const { node_id: stated = peer, access } = named;
     const nodeId = presentId(stated);
-    if (blocked().some((id) => presentId(id) === nodeId)) return "not-selected";
+    if (blocked().includes(nodeId)) return "not-selected";
     if (policy.restores === true || ownIds().includes(stated))
       return { origin: { kind: "peer", peer, via: "restore" } };
     const isRestricted = (access ?? accessOf(collection)) !== "Public";

@@ -25,7 +25,8 @@ interface Followed {
   /** The transfers that are running, and when the last one ended. */
   transfers: number;
   transferredMs: number;
-  /** How long the last check took. */
+  /** When the last check began, and how long it took. */
+  checkedMs: number;
   tookMs: number;
   failures: ReadonlyMap<string, unknown>;
   /** The relays that were asked in the last minutes, and have given no reason to ask again. */
@@ -41,6 +42,8 @@ const BATCH_MS = 200;
 const BUSY_SHARE = 0.2;
 /** A transfer that keeps failing must not add and remove its source each time. */
 const KEEP_MS = 2 * 3_600_000;
+/** The runs at all relays of a source share a check of this age. */
+const FRESH_MS = 10_000;
 const RELAY_MS = 5 * 60_000;
 const COUNT_MS_PER_NOTE = 10;
 
@@ -79,7 +82,10 @@ export class SourceFollower {
   /** Checks the copies that a peer has delivered into a collection. @throws {StorageError}; its failure to answer */
   async follow(collection: string, peer: string, signal: AbortSignal): Promise<void> {
     for (const name of this.#informedBy(peer).filter((one) => one.collection === collection)) {
-      this.#of(name).asked.delete(peer);
+      const { asked, check, checkedMs } = this.#of(name);
+      const isNeeded = [name.source, ...check.relays].some((id) => this.#parts.archive.edits.presentId(id) === peer);
+      if (!isNeeded && this.#parts.monotonicMs() - checkedMs < FRESH_MS) continue;
+      asked.delete(peer);
       await this.queue.run(sourceKey(name), signal);
       const { failures } = this.#of(name);
       if (failures.has(peer)) throw failures.get(peer);
@@ -88,7 +94,7 @@ export class SourceFollower {
 
   /** @param remote - the peer's name for the collection; absent: all */
   peerChanged(peer: string, remote?: string): void {
-    for (const one of this.#informedBy(peer, remote !== undefined)) {
+    for (const one of this.#informedBy(peer)) {
       if (remote !== undefined && ![one.collection, one.remote].includes(remote)) continue;
       this.#of(one).asked.delete(peer);
       this.#soon(one);
@@ -139,13 +145,11 @@ export class SourceFollower {
     return waiting;
   }
 
-  /** @param isAnnounced - the announcement of a relay counts even while the source seems to answer */
-  #informedBy(peer: string, isAnnounced = false) {
+  #informedBy(peer: string) {
     const { presentId } = this.#parts.archive.edits;
-    return this.#sources.all().filter((one) => {
-      const relays = isAnnounced ? (one.relays ?? []) : this.#of(one).check.relays;
-      return [one.source, ...relays].some((id) => presentId(id) === peer);
-    });
+    return this.#sources
+      .all()
+      .filter(({ source, relays = [] }) => [source, ...relays].some((id) => presentId(id) === peer));
   }
 
   #soon(name: SourceName): void {
@@ -155,7 +159,14 @@ export class SourceFollower {
   #of({ collection, source }: SourceName): Followed {
     return this.#followed.getOrInsertComputed(sourceKey({ collection, source }), () => ({
       check: new SourceCheck({ collection, source }, this.#parts),
-      ...{ transfers: 0, transferredMs: Number.NEGATIVE_INFINITY, tookMs: 0, failures: new Map(), asked: new Map() },
+      ...{
+        transfers: 0,
+        transferredMs: Number.NEGATIVE_INFINITY,
+        checkedMs: Number.NEGATIVE_INFINITY,
+        tookMs: 0,
+        failures: new Map(),
+        asked: new Map(),
+      },
     }));
   }
 
@@ -184,6 +195,7 @@ export class SourceFollower {
     }
     const followed = this.#of(name);
     const beganMs = monotonicMs();
+    followed.checkedMs = beganMs;
     const isDue = (relay: string): boolean => {
       if (beganMs - (followed.asked.get(relay) ?? Number.NEGATIVE_INFINITY) < RELAY_MS) return false;
       followed.asked.set(relay, beganMs);

@@ -41,7 +41,7 @@ export interface StatementParts {
     | "withdrawals"
     | "withdrawnPages"
   >;
-  readonly files: Pick<WithheldFiles, "heard">;
+  readonly files: Pick<WithheldFiles, "heard" | "versionOf">;
   /** The node ids of the trusted peers. */
   readonly partners: () => readonly string[];
   readonly signer: () => { readonly serviceKey: KeyObject };
@@ -144,6 +144,7 @@ export class Statements {
       hash("sha256", pages.map(({ id }) => id).join()),
     );
     const ages = entry !== undefined && hidesCaptures({ ...entry, exclude: [] }) && this.#hour;
+    const heard = relayed && [relayed.isRestricted, this.#parts.files.versionOf(collection)];
     const last = await withdrawals.lastIn(collection, signal);
     return this.#opaque([
       collection,
@@ -153,14 +154,14 @@ export class Statements {
       ages,
       last,
       isPartner,
-      relayed,
+      heard,
     ]);
   }
 
   /** Changes with all that holders must hear of at once. */
   async stampOf(collection: string, signal: AbortSignal): Promise<string> {
     const partners = this.#entryOf(collection)?.access === "Federation" && this.#parts.partners();
-    const relayed = this.#parts.archive.policyCopies.sources.in(collection);
+    const relayed = [this.#parts.archive.policyCopies.sources.in(collection), this.#parts.files.versionOf(collection)];
     return hash("sha256", JSON.stringify([await this.versionOf(collection, true, signal), partners, relayed]));
   }
 

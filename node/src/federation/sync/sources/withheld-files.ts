@@ -3,6 +3,7 @@
  * not expire. A note for each file says what the source has asked for, so restoring a page or file overrules the source.
  * When the source lifts a restriction, that is only noted until the holder consents.
  */
+import { randomUUID } from "node:crypto";
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { OneCapture } from "../../../archive/catalog/policy-copies.ts";
 import { type SourceName, sourceKey } from "../../../archive/copies/copy-sources.ts";
@@ -48,9 +49,16 @@ export interface WithheldFilesParts extends FileParts {
 /** Callers hold the turn of the source, except for `heard` and `toDelete`. */
 export class WithheldFiles {
   readonly #parts: WithheldFilesParts;
+  /** By collection. */
+  readonly #versions = new Map<string, string>();
 
   constructor(parts: WithheldFilesParts) {
     this.#parts = parts;
+  }
+
+  /** Changes with what `heard` returns for the collection, and with every start. */
+  versionOf(collection: string): string {
+    return this.#versions.getOrInsertComputed(collection, () => randomUUID());
   }
 
   /** By the hash of the file. */
@@ -82,6 +90,7 @@ export class WithheldFiles {
       if (note.whole === "hiding") leaving.set(verdict.hash, note);
     }
     await this.#write(edits);
+    if (edits.length > 0) this.#versions.delete(name.collection);
     await this.#moveToTrash(name, leaving);
   }
 

@@ -582,6 +582,8 @@ export class Target implements ReportedTarget {
       if (signal.aborted) return;
       if (error instanceof StorageError) throw error;
       this.#listCannotBeRead(error);
+      // Its relays may know what it no longer tells.
+      this.#deps.sources.follower.peerChanged(this.planned.peer, this.planned.collection);
     }
     this.#hasEnded = true;
     this.#deps.ran(this.#listFailed ? "failed" : this.#files.awaited === 0 ? "synced" : "incomplete");

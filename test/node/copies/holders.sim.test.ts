@@ -1,0 +1,119 @@
+/**
+ * Copies through what their holder does and suffers: its trash, its overruling, new keys, damage and division.
+ *
+ * @module-tag system
+ */
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
+import { blobPath } from "../../../node/src/platform/config/data-files.ts";
+import { localFiles } from "../../testkit/nodes/archive-node-process.ts";
+import { world } from "../../testkit/simulation/world.ts";
+import { chain, collection, copy, declare, files, isPublic, mayRead, pages, pair, problemsOf, shown } from "./chain.ts";
+import { choose, decisionsOf, holderState } from "./steps.ts";
+
+const other = { collection, hash: files.other.sha256 };
+
+test("a takedown reaches a copy in the holder's own trash, and those who have copied it from there", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Public");
+  await copy(C, [B], { includeCopies: true });
+  await B.place.ask("withdraw", { ...other, trash: true });
+  await world.pass("15s");
+  expect(await shown(C, pages.other)).toEqual([true]);
+
+  await A.place.ask("withdraw", other);
+  await world.pass("15s");
+  expect(await shown(C, pages.other)).toEqual([false]);
+  expect(await holderState(A, { collection, id: other.hash }, B)).toBe("hidden");
+  await A.stop();
+  await B.place.ask("trash-restore-file", other);
+  await world.pass("3s");
+  expect(await shown(B, pages.other)).toEqual([false]);
+});
+
+test("restoring a restricted file does not publish it, even for a moment", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await chain(cleanUp, "Federation");
+  await B.upload(collection, files.late);
+  await declare(B, "Public");
+  await declare(A, "Private");
+  await world.pass("15s");
+  expect(await isPublic(B, pages.late)).toBe(true);
+
+  await B.place.ask("trash-restore-file", other);
+  expect([await isPublic(B, pages.other), ...(await shown(B, pages.other))]).toEqual([false, true]);
+});
+
+test("a wider declaration and shut-out partners are reported, until an administrator overrules the source", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Federation");
+  await A.stop();
+  await declare(B, "Public");
+  await B.restart();
+  const reach = async () => [await isPublic(B, pages.other), await mayRead(C, B, pages.other)];
+  expect(await reach()).toEqual([false, false]);
+  expect(await problemsOf(B)).toEqual(expect.arrayContaining(["copies-limit-access", "copies-limit-peers"]));
+
+  await choose(B, (await decisionsOf(B, "restricted-copies"))[0], "overrule");
+  expect(await reach()).toEqual([true, true]);
+  expect(await B.place.ask("copy-source-list", {})).toMatchObject([{ source: A.id, overruled: true }]);
+  await B.place.ask("copy-source-overrule", { collection, source: A.id, undo: true });
+  expect(await reach()).toEqual([false, false]);
+});
+
+test("a source that becomes public opens its copies only with consent", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await chain(cleanUp, "Federation");
+  await declare(B, "Public");
+  await declare(A, "Public");
+  await world.pass("15s");
+  expect(await isPublic(B, pages.other)).toBe(false);
+  await choose(B, (await decisionsOf(B, "consent-opening"))[0], "accept");
+  expect(await isPublic(B, pages.other)).toBe(true);
+});
+
+test("a file that the holder also uploads is its own", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Public");
+  expect((await B.api.upload(files.other.bytes, collection)).status).toBe(200);
+  await copy(C, [B]);
+  expect(await shown(C, pages.other, pages.sibling)).toEqual([true, false]);
+  await declare(A, "Private");
+  await world.pass("15s");
+  expect([...(await shown(B, pages.other, pages.sibling)), ...(await shown(C, pages.other))]).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});
+
+test("copies follow their source to its next key", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await chain(cleanUp, "Federation");
+  await A.restart(() => rotateIdentityKey(localFiles(A.place.dataDir).keys, new Date()).then(() => undefined));
+  await A.upload(collection, files.late);
+  await world.pass("60s");
+  await copy(B, [A]);
+  await A.place.ask("withdraw", other);
+  await world.pass("15s");
+  expect(await shown(B, pages.other, pages.late)).toEqual([false, true]);
+  expect(await mayRead(A, B, pages.late)).toBe(true);
+  expect(await B.place.ask("copy-source-list", {})).toMatchObject([{ source: A.id }]);
+});
+
+test("without their source, its partners still divide and repair restricted copies among themselves", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Federation");
+  await pair(A, C);
+  await world.pass("15s");
+  await A.stop();
+  await copy(C, [A, B], { replication: { minCopies: 2, targetCopies: 2, maxCopies: 3 } });
+  await C.until("the copy", () => C.stores(files.other));
+
+  await writeFile(blobPath(join(C.place.dataDir, "blobs"), other.hash), Buffer.alloc(files.other.bytes.length));
+  await C.place.ask("verify", {});
+  await C.until("the repair", () => C.stores(files.other));
+  expect(await shown(C, pages.other)).toEqual([true]);
+});
