@@ -32,6 +32,8 @@ interface Running extends Subject, Case {
 
 export function testFederation(name: string, federation: Federation, cases: () => readonly Case[]): void {
   test(name, { timeout: 1_800_000 }, async () => {
+    // Each scenario takes weeks, and the embargo must still cover its page.
+    world.reset();
     await using cleanUp = new AsyncDisposableStack();
     const archives = await MirrorArchive.startApart(cleanUp, NAMES);
     const faults = await new Scenario(archives, federation, cases()).run();

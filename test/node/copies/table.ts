@@ -184,7 +184,7 @@ export class Table {
       const mayBeFreed = this.#isPublic(file === "own" ? "B" : "A") !== NO;
       // It is left open whether restricted copies return at a former partner, or to a collection that is public by now.
       const mayKeep = all(this.#relations.isPartner(holder), not(wasPublic));
-      const stays = not(all(hears, any(mayKeep, not(copy.arrivedRestricted), EITHER)));
+      const stays = not(all(this.#standing === undefined, hears, any(mayKeep, not(copy.arrivedRestricted), EITHER)));
       copy.hidden = all(copy.hidden, stays);
       copy.hidesTarget = all(copy.hidesTarget, stays);
       if (mayBeFreed) copy.arrivedRestricted = all(copy.arrivedRestricted, EITHER);
