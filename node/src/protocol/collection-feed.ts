@@ -44,6 +44,9 @@ export type FileWithdrawal = Extract<CollectionChange, { type: "file-withdrawal"
 /** Why an owner has withdrawn a file. Only a takedown also concerns the holder's other collections. */
 export type FeedCause = "takedown" | "trashed" | "deleted";
 
+/** A takedown to holders. The owner still has the file, which is a copy of which the source withholds pages. */
+export const WITHHELD_BY_SOURCE = "withheld";
+
 /** A missing or unknown cause is a takedown. */
 export function causeOf({ cause }: Pick<FileWithdrawal, "cause">): FeedCause {
   return cause === "trashed" || cause === "deleted" ? cause : "takedown";

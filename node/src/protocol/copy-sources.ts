@@ -45,8 +45,10 @@ export type SourcesResponse = Static<typeof SourcesResponseSchema>;
 export const HolderReportSchema = Type.Object({
   /** The `version` that the caller has applied to all its copies. */
   applied: Token,
-  /** Its administrator has lifted one of the source's restrictions. */
+  /** Its administrator has restored a page or file that the source withholds. */
   overruled: Type.Boolean(),
+  /** Its administrator has lifted the source's level and list of partners. */
+  widened: Type.Boolean(),
   /** It still stores files that the source withholds. */
   keeps: Type.Boolean(),
 });

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { rotateIdentityKey } from "../../../node/src/federation/identity/rotate-identity.ts";
 import { blobPath } from "../../../node/src/platform/config/data-files.ts";
+import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { localFiles } from "../../testkit/nodes/archive-node-process.ts";
 import { world } from "../../testkit/simulation/world.ts";
 import { chain, collection, copy, declare, files, isPublic, mayRead, pages, pair, problemsOf, shown } from "./chain.ts";
@@ -116,4 +117,58 @@ test("without their source, its partners still divide and repair restricted copi
   await C.place.ask("verify", {});
   await C.until("the repair", () => C.stores(files.other));
   expect(await shown(C, pages.other)).toEqual([true]);
+});
+
+test("an own file in the trash does not follow the archive from which it was first copied", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await chain(cleanUp, "Public");
+  await B.api.upload(files.other.bytes, collection);
+  await B.place.ask("withdraw", { ...other, trash: true });
+  await A.place.ask("withdraw", other);
+  await world.pass("15s");
+  await B.place.ask("trash-restore-file", other);
+  await world.pass("15s");
+  expect(await shown(B, pages.other)).toEqual([true]);
+});
+
+test("a source learns that a holder has overruled its level, and its takedowns still count as applied", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await chain(cleanUp, "Federation");
+  await B.place.ask("copy-source-overrule", { collection, source: A.id });
+  await A.place.ask("withdraw", other);
+  await world.pass("15s");
+  expect(await problemsOf(A)).toContain("copies-widened");
+  expect(await holderState(A, { collection, id: other.hash }, B)).toBe("hidden");
+  await B.place.ask("copy-source-overrule", { collection, source: A.id, undo: true });
+  await world.pass("15s");
+  expect(await problemsOf(A)).not.toContain("copies-widened");
+});
+
+test("a partner that the source has not named still copies the holder's own files, and nothing is reported as stopped", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { B, C } = await chain(cleanUp, "Federation");
+  await B.upload(collection, files.late);
+  await copy(C, [B]);
+  await copy(C, [B]);
+  expect(await shown(C, pages.other, pages.late)).toEqual([false, true]);
+  expect([...(await problemsOf(B)), ...(await problemsOf(C))]).not.toContain("copying-stopped");
+});
+
+test("a source that has lost the file which a holder asks about first is still followed", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B } = await MirrorArchive.startApart(cleanUp, ["A", "B"], ["--trust", "Public"]);
+  await B.place.addPeer(A.place);
+  for (const archive of [A, B]) await declare(archive, "Public");
+  const restore = await A.snapshot();
+  await A.upload(collection, files.other);
+  await copy(B, [A]);
+  await A.upload(collection, files.late);
+  await copy(B, [A]);
+  await restore();
+  await copy(B, [A]);
+  expect(await shown(B, pages.other, pages.late)).toEqual([true, true]);
+  await A.upload(collection, files.other);
+  await A.place.ask("withdraw", other);
+  await copy(B, [A]);
+  expect(await shown(B, pages.other, pages.late)).toEqual([false, true]);
 });

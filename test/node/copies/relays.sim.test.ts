@@ -146,3 +146,28 @@ test("a private collection looks like none to a peer that has no file of it", as
     (await session.send("/sync/withheld", { collection: name, hashes: [files.late.sha256] })).bytes.toString();
   expect(await ask(collection)).toBe(await ask("none"));
 });
+
+test("a holder that returns from a snapshot keeps a file that it has only withdrawn from its mirrors", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Public");
+  await C.addMirror("mirror", B, { collection });
+  await withdrawPage(A);
+  await world.pass("30s");
+  const restore = await B.snapshot();
+  await B.upload(collection, files.late);
+  await C.untilShown("mirror", pages.late.url);
+  await restore();
+  await world.pass("60s");
+  expect(await shown(B, pages.target, pages.sibling, pages.other)).toEqual([false, true, true]);
+  expect(await B.collections()).not.toContain(`${collection}-withdrawn`);
+});
+
+test("a relay that has overruled the level of a source does not make others hide their copies", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Federation");
+  for (const archive of [B, C]) await declare(archive, "Public");
+  await B.place.ask("copy-source-overrule", { collection, source: A.id });
+  await copy(C, [B], { includeCopies: true });
+  await world.pass("30s");
+  expect(await shown(C, pages.other)).toEqual([true]);
+});

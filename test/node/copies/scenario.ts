@@ -247,39 +247,23 @@ async function restrict(at: MirrorArchive, one: Running): Promise<string | undef
   const { collection, restriction, pages, files } = one;
   const page = { collection, address: pages.target.url, reason: "court order" };
   const hash = files.target.sha256;
-  switch (restriction?.kind) {
-    case "page":
-      return (await at.place.ask("withdraw-page", page)).id;
-    case "erasure":
-      return (await at.place.ask("erase-page", page)).id;
-    case "file":
-      await at.place.ask("withdraw", { collection, hash });
-      return hash;
-    case "file to trash":
-      await at.place.ask("withdraw", { collection, hash, trash: true });
-      return undefined;
-    case "collection to trash":
-      await at.place.ask("collection-remove", { name: collection, trash: true });
-      return undefined;
-    default:
-      await setRestrictedRules(at, one);
-      return undefined;
-  }
+  const kind = restriction?.kind;
+  if (kind === "page") return (await at.place.ask("withdraw-page", page)).id;
+  if (kind === "erasure") return (await at.place.ask("erase-page", page)).id;
+  if (kind === "file") await at.place.ask("withdraw", { collection, hash });
+  else if (kind === "file to trash") await at.place.ask("withdraw", { collection, hash, trash: true });
+  else if (kind === "collection to trash") await at.place.ask("collection-remove", { name: collection, trash: true });
+  else await setRestrictedRules(at, one);
+  return kind === "file" ? hash : undefined;
 }
 
 function lift(at: MirrorArchive, { collection, source, restriction, takedown = "", files }: Running): Promise<unknown> {
-  switch (restriction?.kind) {
-    case "page":
-      return at.place.ask("withdrawn-page-restore", { collection, id: takedown });
-    case "file":
-      return at.upload(collection, files.target);
-    case "file to trash":
-      return at.place.ask("trash-restore-file", { collection, hash: files.target.sha256 });
-    case "collection to trash":
-      return at.place.ask("trash-restore-collection", { collection });
-    default:
-      return setRules(at, collection, source);
-  }
+  const kind = restriction?.kind;
+  if (kind === "page") return at.place.ask("withdrawn-page-restore", { collection, id: takedown });
+  if (kind === "file") return at.upload(collection, files.target);
+  if (kind === "file to trash") return at.place.ask("trash-restore-file", { collection, hash: files.target.sha256 });
+  if (kind === "collection to trash") return at.place.ask("trash-restore-collection", { collection });
+  return setRules(at, collection, source);
 }
 
 /** Replaces all rules. */
@@ -289,16 +273,9 @@ async function setRules(at: MirrorArchive, name: string, access: Level, rules: o
 
 /** The rules of the source while its restriction stands. */
 function setRestrictedRules(at: MirrorArchive, { collection, source, restriction, pages }: Running): Promise<void> {
-  switch (restriction?.kind) {
-    case "exclusion":
-      return setRules(at, collection, source, { exclude: [pages.target.url] });
-    case "embargo":
-      return setRules(at, collection, source, { embargoSeconds: EMBARGO_SECONDS });
-    case "federation":
-      return setRules(at, collection, "Federation");
-    case "private":
-      return setRules(at, collection, "Private");
-    default:
-      return setRules(at, collection, source);
-  }
+  const kind = restriction?.kind;
+  if (kind === "exclusion") return setRules(at, collection, source, { exclude: [pages.target.url] });
+  if (kind === "embargo") return setRules(at, collection, source, { embargoSeconds: EMBARGO_SECONDS });
+  if (kind === "federation") return setRules(at, collection, "Federation");
+  return setRules(at, collection, kind === "private" ? "Private" : source);
 }

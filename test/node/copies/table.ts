@@ -90,6 +90,7 @@ export class Table {
   readonly #hears = { B: YES, C: YES };
   #standing: NonNullable<Case["restriction"]>["kind"] | undefined;
   #hasLostFiles = false;
+  #hasAskedA = false;
 
   constructor(one: Case, relations: Relations) {
     this.#case = one;
@@ -106,6 +107,7 @@ export class Table {
     for (const file of FILES_OF_A) this.#take("B", file, this.#getsFromSource("B", file), isRestricted);
 
     const { selectsA, includeCopies } = this.#case.policy;
+    this.#hasAskedA ||= selectsA && this.#relations.areInContact("A", "C");
     const isPublicAtB = this.#isPublic("B");
     const readsB = all(this.#declared.B !== "Private", any(isPublicAtB, not(this.#isPublic("C"))));
     this.#take("C", "own", readsB, not(isPublicAtB));
@@ -128,7 +130,8 @@ export class Table {
     if (kind === "erasure") this.#atSource.add("rewritten");
     if (kind === "erasure" || kind === "file" || kind === "file to trash") this.#atSource.delete("target");
 
-    const isRelayed = all(this.#copies.B.target.held, this.#declared.B !== "Private");
+    // B may speak for A only about its own deliveries, and either may have delivered if C could reach both.
+    const isRelayed = all(this.#copies.B.target.held, this.#declared.B !== "Private", any(!this.#hasAskedA, EITHER));
     this.#hears.C = any(this.#relations.areInContact("A", "C"), isRelayed, EITHER);
     for (const holder of HOLDERS) this.#hide(holder);
   }

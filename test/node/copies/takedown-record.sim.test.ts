@@ -57,6 +57,8 @@ test("a holder that declines keeps a withdrawn file hidden, and one that restore
   await decide(holder, "consent-deletions", "decline");
   expect(await seen(hash)).toEqual({ record: "hidden", shows: false, stores: true });
 
+  const preview: unknown = await holder.place.ask("trash-restore-file.preview" as never, { collection, hash } as never);
+  expect(preview).toHaveProperty("notes.0.code", "source-overruled");
   await holder.place.ask("trash-restore-file", { collection, hash });
   await savePolicy(holder, "copies", { peers: [source.id] });
   expect(await seen(hash)).toEqual({ record: "overruled", shows: true, stores: true });

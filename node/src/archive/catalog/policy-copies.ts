@@ -19,7 +19,7 @@ export const OWN_COPY = "own-copy";
 const IS_COPY = "origin ->> 'via' = 'policy'";
 /** Without `collectedBy`, the peer that delivered a file is its source. */
 const SOURCE = "coalesce(origin ->> 'collectedBy', origin ->> 'peer')";
-const IS_NOT_OWN = `NOT EXISTS (SELECT 1 FROM edits WHERE kind = '${OWN_COPY}' AND key = :collection || '/' || hash)`;
+const IS_NOT_OWN = `NOT EXISTS (SELECT 1 FROM edits WHERE kind = '${OWN_COPY}' AND key = :name || '/' || hash)`;
 const IN_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
 
 /** An entry of `additions.ts`. */
@@ -97,11 +97,12 @@ export function policyCopyReads(database: DatabaseSync): PolicyCopyReads {
     },
     copiesOf: ({ collection, onShelf, source, peer = null, after, limit }) =>
       prepared(database, OF_SOURCE)
-        .all({ collection: storedName(collection, onShelf), source, peer, after, limit })
+        .all({ collection: storedName(collection, onShelf), name: collection, source, peer, after, limit })
         .map((row) => ({ sequence: Number(row["sequence"]), hash: String(row["hash"]), peer: String(row["peer"]) })),
     sourcesOf: ({ collection, onShelf, hashes }) => {
       const rows = prepared(database, SOURCES).all({
         collection: storedName(collection, onShelf),
+        name: collection,
         hashes: JSON.stringify(hashes),
       });
       return new Map(rows.map(({ hash, source }) => [String(hash), textOf(source)]));
@@ -154,7 +155,7 @@ function pagesOf(
   const ranges = pages.flatMap((page) => hiddenCaptures(page));
   const scope = scopeHiding(ranges);
   const hidesOthers = ranges.some(({ keyFrom, keyTo, timeFrom }) =>
-    prepared(database, OF_OTHERS).get({ collection, source, keyFrom, keyTo, time: Number(timeFrom) }),
+    prepared(database, OF_OTHERS).get({ collection, name: collection, source, keyFrom, keyTo, time: Number(timeFrom) }),
   );
   return hidesOthers || hidden.some((capture) => isVisible(scope, capture)) ? "whole" : pages;
 }

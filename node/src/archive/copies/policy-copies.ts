@@ -45,11 +45,14 @@ export class PolicyCopies {
   /** Those in the trash of the collection. */
   readonly trashedOf: Read<"copiesOf"> = (input, signal) => this.copiesOf({ ...input, onShelf: "trash" }, signal);
 
-  /** The files of the collection of which sources withhold pages. Nobody else may learn these pages. */
+  /** The copies in the collection of which sources withhold pages. Nobody else may learn these pages. */
   async withWithheldPages(collection: string, signal?: AbortSignal): Promise<ReadonlySet<string>> {
     const { index, withdrawnPages } = this.#parts;
     const ranges = withdrawnPages.of(collection).flatMap((page) => (page.source ? hiddenCaptures(page) : []));
-    return new Set(ranges.length === 0 ? [] : await index.read("filesEverWith", { collection, ranges }, signal));
+    if (ranges.length === 0) return new Set();
+    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
+    const sources = await this.sourcesOf({ collection, hashes }, signal);
+    return new Set(hashes.filter((hash) => !sources.has(hash) || sources.get(hash) !== undefined));
   }
 
   /** Lets the source of a file in the trash limit the collection before the file is shown. @throws {StorageError} */

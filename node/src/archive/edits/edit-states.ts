@@ -365,7 +365,7 @@ export const EDIT_STATES: readonly EditState[] = [
   defineState({
     kind: "own-copy",
     merge: latestWins,
-    liveRestore: "skipped",
+    liveRestore: "content",
     contents: "copies that this archive has also collected itself",
   }),
   defineState({

@@ -115,6 +115,7 @@ export const COMMANDS: Commands = {
     run: listing("copy-source-list", SOURCE_COLUMNS),
   }),
   "policy overrule": archiveCommand({
+    hasPreview: true,
     description:
       "Shows and offers a source's copies as widely as their collection allows. The source is told, and its takedowns still apply.",
     operands: ["COLLECTION", "SOURCE"],

@@ -193,6 +193,11 @@ export const PROBLEM_KINDS = {
     "some partners cannot search a collection, because the source of its restricted copies has not named them",
     "Ask the source to trust them, or to upgrade, or keep its files in a mirror instead.",
   ),
+  "copies-widened": warning(
+    "federation",
+    "a partner has overruled the access level of a collection for its copies",
+    "Ask it to undo that, or block it.",
+  ),
   "record-not-published": error("federation", "mirrors do not get the changes of a collection", SEE_LOG),
   "group-copies-failed": error("federation", "the copies that it keeps for a group are not updated", SEE_LOG),
   "handover-failed": error("federation", "a collection does not reach its new owner", SEE_LOG),

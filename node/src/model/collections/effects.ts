@@ -89,6 +89,7 @@ const NoteSchema = Type.Object({
     "withdrawn-for",
     "collection-returns",
     "more-visible",
+    "source-overruled",
     "new-custodian",
     "new-group",
     "age-in-minutes",

@@ -10,6 +10,7 @@ export const NEEDS = [
   "copies",
   "edits",
   "history",
+  "policyCopies",
   "recovery",
   "tags",
   "trash",

@@ -22,7 +22,10 @@ type Needs = Pick<
   Services,
   "trash" | "trials" | "edits" | "collectionList" | "withdrawals" | "blobs" | "changes" | "recovery"
 >;
-const operation = operationsWith<Needs, Needs & EffectNeeds & ReasonNeeds & Pick<Services, "access">>();
+const operation = operationsWith<
+  Needs,
+  Needs & EffectNeeds & ReasonNeeds & Pick<Services, "access" | "policyCopies">
+>();
 
 const COLLECTION_PATH = "/api/v1/trash/:collection";
 const FILE_PATH = `${COLLECTION_PATH}/files/:hash`;
@@ -136,6 +139,12 @@ export const TRASH_OPERATIONS = {
       if ((await needs.trash.file({ collection, hash })) === undefined) throw notInTrash("file", hash);
       const entry = needs.access.manageable(caller, collection);
       const shown = await shownEffects(needs, { before: entry, after: entry, hasUncounted: true }, signal);
+      const sources = await needs.policyCopies.sourcesOf({ collection, onShelf: "trash", hashes: [hash] }, signal);
+      if (
+        sources.get(hash) !== undefined &&
+        (await needs.history.state({ collection, hash })).withdrawal?.by === "owner"
+      )
+        return combined([{ notes: [{ code: "source-overruled" }], canUndo: true }, shown]);
       return combined([await reasonNotes(needs, { collection, hash }), shown]);
     },
     audit: "by-service",

@@ -1,4 +1,4 @@
-/** What the sources of copies ask of an administrator, and how they limit a collection. */
+/** What the sources of copies ask of an administrator, how they limit a collection, and which holders overrule this archive. */
 import { restricts } from "../../../archive/copies/copy-sources.ts";
 import { admitsAnyone } from "../../../federation/sync/sources/source-terms.ts";
 import { html } from "../../../web/ui/html.ts";
@@ -36,7 +36,10 @@ export const sourceDecisions: DecisionSource<FeatureNeeds> = (needs, { nameOf, l
       operations: OPERATIONS,
       parties: [html`<b><bdi>${name}</bdi></b>`, title] as const,
     };
-    const consents = pending.map((change) => changeDecision(asked, change, needs.federation.names.of, language));
+    const consents = pending.map((change) => ({
+      ...changeDecision(asked, change, needs.federation.names.of, language),
+      ...(change.kind === "deletions" && { happened: t.withholds(name, subject), follows: t.withholdsFollows }),
+    }));
     if (!isNarrowed) return consents;
     const narrowed: Decision = {
       ...{ kind: "restricted-copies", subject, path },
@@ -51,7 +54,18 @@ export const sourceDecisions: DecisionSource<FeatureNeeds> = (needs, { nameOf, l
 
 export const sourceProblems: ProblemSource<FeatureNeeds> = (needs, { language }) => {
   const [t, mirrors] = [POLICY_TEXTS[language].sources, MIRROR_TEXTS[language]];
-  return sourcesOf(needs).flatMap((one): readonly StateItem[] => {
+  const restricted = new Set(
+    needs.collectionList.own().flatMap(({ name, access }) => (access === "Public" ? [] : name)),
+  );
+  const widening = needs.policyProgress.sources.holders.widening().filter((one) => restricted.has(one.collection));
+  const ofHolders = widening.map(({ collection, nodeId }): StateItem => {
+    const holder = needs.federation.names.of(nodeId);
+    return {
+      ...{ collection, name: t.copiesAt(collection, holder), path: collectionPath(collection) },
+      ...{ state: t.overruled, level: "copies-widened", reason: t.widened(holder), nextStep: t.widenedStep },
+    };
+  });
+  const ofSources = sourcesOf(needs).flatMap((one): readonly StateItem[] => {
     const { collection, source, name, pending } = one;
     const named = { collection, name: t.copiesOf(name, collection), path: collectionPath(collection) };
     const items = pending.map(
@@ -76,4 +90,5 @@ export const sourceProblems: ProblemSource<FeatureNeeds> = (needs, { language })
     }
     return items;
   });
+  return [...ofSources, ...ofHolders];
 };

@@ -55,7 +55,8 @@ export const COPY_SOURCE_OPERATIONS = {
     },
     preview: async (needs, input) => {
       const change = changeOf(needs, input);
-      return { files: change.files, ...(change.kind === "deletions" && { bytes: change.bytes }), canUndo: false };
+      if (change.kind === "deletions") return { files: change.files, bytes: change.bytes, canUndo: false };
+      return { notes: [{ code: "more-visible" }], canUndo: true };
     },
     removes: async (needs, input, { signal }) => {
       if (changeOf(needs, input).kind !== "deletions") return [];
@@ -83,6 +84,10 @@ export const COPY_SOURCE_OPERATIONS = {
       undo: Type.Optional(Type.Boolean({ description: "Applies the source's level and partners again" })),
     }),
     run: (needs, input) => needs.policyProgress.sources.consents.overrule(sourceOf(needs, input), input.undo !== true),
+    preview: async (needs, input) => {
+      sourceOf(needs, input);
+      return { notes: input.undo ? [] : [{ code: "source-overruled" }, { code: "more-visible" }], canUndo: true };
+    },
     audit: (input, _result, needs) => audited(needs, input, input.undo ? "follows again" : "overruled"),
     http: `POST ${SOURCE_PATH}/overrule`,
   }),

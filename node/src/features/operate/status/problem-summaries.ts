@@ -22,6 +22,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "consent-needed": "cause",
   "copies-limit-access": "cause",
   "copies-limit-peers": "cause",
+  "copies-widened": "cause",
   "group-not-joined": "cause",
   "group-member-waiting": "cause",
   "group-removal-unconfirmed": "cause",

@@ -90,12 +90,13 @@ export class HolderQuestions {
    * lists as holders, and that the collection's rules allow to hold a copy. The owner is not asked, because it is no
    * independent witness for its own collection.
    */
-  #holdersOf({ name, mirror, access: level }: CollectionConfig, owner: string): readonly KnownPeer[] {
+  #holdersOf({ name, mirror, access: level, copyReaders }: CollectionConfig, owner: string): readonly KnownPeer[] {
     const { records, directory, access, presentId } = this.#parts;
     const record = mirror === undefined ? records.own(name) : records.get(mirror)?.record;
     const listed = new Set<string>(record?.mirrors.map(({ node_id }) => presentId(node_id)));
     const mayHave = (nodeId: string): boolean => {
       const caller = { kind: "peer", nodeId: presentId(nodeId), isTrusted: true } as const;
+      if (copyReaders?.includes(caller.nodeId) === false) return false;
       return level === "Private" ? access.isUnrestricted(caller, name) : access.isPossibleHolder(caller, name);
     };
     return directory

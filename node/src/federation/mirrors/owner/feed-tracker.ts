@@ -16,6 +16,7 @@ import {
   fileLists,
   isReversal,
   reversalOf,
+  WITHHELD_BY_SOURCE,
 } from "../../../protocol/collection-feed.ts";
 import type { FeedState } from "../records/feed-state.ts";
 import { changeOfEdit, editOfChange, PUBLISHED_KINDS } from "./change-edits.ts";
@@ -103,7 +104,9 @@ export class FeedTracker {
     // The next pass over all files lists those that are shown again.
     if (!this.#withheld.isSubsetOf(withheld)) this.#restart(this.#cursor.epoch);
     this.#withheld = withheld;
-    return [...withheld].flatMap((file) => withdrawalOf(feed, file, "takedown"));
+    return [...withheld]
+      .filter((file) => feed.causeOf(file) !== "takedown")
+      .map((file) => ({ type: "file-withdrawal", file, withdrawn: true, cause: WITHHELD_BY_SOURCE }));
   }
 
   #restart(epoch: string): void {
@@ -181,11 +184,14 @@ function removalOf(feed: FeedState, file: string, { withdrawal }: FileState): re
   return feed.isWithdrawn(file) || feed.replacements.get(file) === by ? [] : [{ type: "file-replacement", file, by }];
 }
 
-/** A withdrawal is published again only when its cause becomes stricter. */
+/** A withdrawal is published again only when its cause becomes stricter, or this archive's own. */
 function withdrawalOf(feed: FeedState, file: string, ownCause: Cause | undefined): readonly FileWithdrawal[] {
   const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
-  const isNew = cause !== undefined && (published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published));
-  return isNew ? [{ type: "file-withdrawal", file, withdrawn: true, cause }] : [];
+  if (cause === undefined) return [];
+  const isStricter = published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published);
+  return isStricter || (cause === "takedown" && feed.isWithheldBySource(file))
+    ? [{ type: "file-withdrawal", file, withdrawn: true, cause }]
+    : [];
 }
 
 function hashesIn(ids: Uint8Array): readonly string[] {

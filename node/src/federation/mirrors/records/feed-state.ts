@@ -9,6 +9,7 @@ import {
   type FeedCause,
   filesIn,
   subjectOf,
+  WITHHELD_BY_SOURCE,
 } from "../../../protocol/collection-feed.ts";
 import { RecordError } from "./errors.ts";
 import { HashSet } from "./hash-set.ts";
@@ -104,6 +105,11 @@ export class FeedState {
   causeOf(file: string): FeedCause | undefined {
     const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
     return found?.change.type === "file-withdrawal" && found.change.withdrawn ? causeOf(found.change) : undefined;
+  }
+
+  isWithheldBySource(file: string): boolean {
+    const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+    return found?.change.type === "file-withdrawal" && found.change.cause === WITHHELD_BY_SOURCE;
   }
 
   /** Whether the latest change of the file is in one of the first blocks. */

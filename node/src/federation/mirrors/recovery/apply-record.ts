@@ -21,7 +21,7 @@ import { narrowerCustody } from "../../../contract/collections/custody.ts";
 import type { PresentId } from "../../../contract/identity/present-id.ts";
 import { COLLECTIONS, type CollectionConfig } from "../../../contract/settings/collections.ts";
 import { siteEntryKey } from "../../../contract/settings/sites.ts";
-import { causeOf } from "../../../protocol/collection-feed.ts";
+import { causeOf, type FileWithdrawal } from "../../../protocol/collection-feed.ts";
 import { type CollectionRecord, ownerCustody, recordDescription } from "../../../protocol/collection-record.ts";
 import { recordSiteNotes } from "../../../protocol/record-sites.ts";
 import { WITHOUT_WAITING } from "../follow/stored-files.ts";
@@ -33,7 +33,7 @@ import { fileChanges, mergedFiles } from "./feed-files.ts";
 export interface ApplyParts extends WithdrawnParts {
   readonly services: Pick<
     ArchiveServices,
-    "edits" | "settings" | "collectionList" | "history" | "intake" | "withdrawals"
+    "edits" | "settings" | "collectionList" | "history" | "intake" | "policyCopies" | "withdrawals"
   >;
   readonly current: PresentId;
 }
@@ -115,7 +115,11 @@ export async function applyWithdrawals(
 ): Promise<void> {
   const { services } = parts;
   await writeReturned(parts, newPages(parts, collection, feed), editedAt);
-  const { withdrawn } = await mergedFiles(services, collection, await withVersions(parts, collection, feed), signal);
+  const withheld = await services.policyCopies.withWithheldPages(collection, signal);
+  // This archive hides the pages of these itself.
+  const changes = fileChanges(feed, true).filter(({ file }) => !(withheld.has(file) && feed.isWithheldBySource(file)));
+  const all = await withVersions(parts, collection, feed, changes);
+  const { withdrawn } = await mergedFiles(services, collection, all, signal);
   let movedTo: string | undefined;
   for (const { hash, cause, isHeld } of withdrawn) {
     signal.throwIfAborted();
@@ -139,8 +143,13 @@ function newPages({ services }: ApplyParts, collection: string, feed: FeedState)
 }
 
 /** The feed's withdrawals, and the same for their versions here. One that the feed still lists was added on purpose. */
-async function withVersions({ services }: ApplyParts, collection: string, feed: FeedState) {
-  let changes = fileChanges(feed, true);
+async function withVersions(
+  { services }: ApplyParts,
+  collection: string,
+  feed: FeedState,
+  withdrawals: readonly FileWithdrawal[],
+) {
+  let changes = withdrawals;
   for (const [cause, same] of Map.groupBy(changes, causeOf)) {
     const versions = await services.withdrawals.heldVersions(
       collection,

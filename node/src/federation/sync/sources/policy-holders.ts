@@ -74,13 +74,23 @@ export class PolicyHolders {
     return Array.from(holders, ([nodeId, report]) => ({ nodeId, report }));
   }
 
+  /** The trusted holders that have last reported that they show the copies more widely than this archive allows. */
+  widening(): readonly { readonly collection: string; readonly nodeId: string }[] {
+    const { edits, stored, partners } = this.#parts;
+    return stored.all().flatMap(({ key, value }) => {
+      const [collection = "", holder = ""] = key.split("/");
+      const nodeId = edits.presentId(holder);
+      return isReport(value) && value.widened && partners().includes(nodeId) ? { collection, nodeId } : [];
+    });
+  }
+
   /** Stores that the peer has copies. A full volume must not keep it from getting files, so this never rejects. */
   async note({ nodeId, isTrusted }: PeerCaller, collection: string, report?: HolderReport): Promise<void> {
     const { edits, stored, logger } = this.#parts;
     const key = `${collection}/${nodeId}`;
     const before = stored.get(key)?.value;
     const value = report
-      ? { applied: report.applied, overruled: report.overruled, keeps: report.keeps }
+      ? { applied: report.applied, overruled: report.overruled, widened: report.widened, keeps: report.keeps }
       : (before ?? {});
     if (!isTrusted || isDeepStrictEqual(value, before)) return;
     await edits

@@ -133,7 +133,8 @@ export class SourceCheck {
     const { version, newest, access } = await this.#hear(pass, sample === undefined ? [] : [sample]);
     const ofRelay = relay !== undefined && (this.#isSilent || this.#unknown.size);
     const given = JSON.stringify([declared.access, declared.networks, this.#terms.isOverruled, ofRelay]);
-    const isSame = before?.version === version && before.given === given;
+    // An archive that does not know the sample states no version.
+    const isSame = version !== "" && before?.version === version && before.given === given;
     let notes: ReadonlyMap<string, Note> | undefined;
     const check = async (files: readonly CopyOfSource[]) => {
       const asked = files.filter(({ hash }) => relay === undefined || this.#isSilent || this.#unknown.has(hash));

@@ -246,8 +246,12 @@ export class SourceFollower {
   async #report(name: SourceName, followed: Followed, signal: AbortSignal): Promise<void> {
     const { check, waiting } = followed;
     if (check.applied === undefined || waiting === undefined) return;
-    const overruled = waiting.isOverruled || this.#sources.get(name)?.isOverruled === true;
-    const report = { applied: check.applied, overruled, keeps: waiting.keeps || check.keepsErasedPages };
+    const report = {
+      applied: check.applied,
+      overruled: waiting.isOverruled,
+      widened: this.#sources.get(name)?.isOverruled === true,
+      keeps: waiting.keeps || check.keepsErasedPages,
+    };
     if (isDeepStrictEqual(report, followed.reported)) return;
     // The next check repeats it.
     await check.report(report, signal).then(

@@ -132,7 +132,8 @@ export class Statements {
     if (source === undefined) return this.#ofOwn(caller, collection, hashes, signal);
     // Only the word of the source is passed on. This archive's own takedowns do not concern the copies of others.
     const verdicts = relayed === undefined ? NOTHING : await files.heard(relayed, hashes, signal);
-    return isAnyKnown(verdicts) ? { ...verdicts, access: relayed?.isRestricted ? "Federation" : "Public" } : NOTHING;
+    const access = relayed && restricts(relayed) ? "Federation" : "Public";
+    return isAnyKnown(verdicts) ? { ...verdicts, access } : NOTHING;
   }
 
   /** Changes with the rules and withdrawals of the collection, and is the same after a restart. */
@@ -144,7 +145,7 @@ export class Statements {
       hash("sha256", pages.map(({ id }) => id).join()),
     );
     const ages = entry !== undefined && hidesCaptures({ ...entry, exclude: [] }) && this.#hour;
-    const heard = relayed && [relayed.isRestricted, this.#parts.files.versionOf(collection)];
+    const heard = relayed && [restricts(relayed), this.#parts.files.versionOf(collection)];
     const last = await withdrawals.lastIn(collection, signal);
     return this.#opaque([
       collection,

@@ -138,9 +138,13 @@ export class WithheldFiles {
     hashes: readonly string[],
     signal: AbortSignal,
   ): Promise<Pick<WithheldResponse, "offered" | "partly" | "withheld">> {
-    const notes = hashes.length === 0 ? undefined : await this.noted(name, signal);
-    const states = await this.#parts.archive.history.states(name.collection, hashes, signal);
-    const byWord = Map.groupBy(states.values(), (file) => lastWord(notes?.get(file.hash), file));
+    const { edits, history } = this.#parts.archive;
+    const files = [...(await history.states(name.collection, hashes, signal)).values()];
+    const words = await Array.fromAsync(files, async (file) => {
+      const note = (await edits.get(WITHHELD_COPY, `${sourceKey(name)}/${file.hash}`, signal))?.value;
+      return { hash: file.hash, word: lastWord(isNote(note) ? note : undefined, file) };
+    });
+    const byWord = Map.groupBy(words, ({ word }) => word);
     const listed = (word: ReturnType<typeof lastWord>) => (byWord.get(word) ?? []).map(({ hash }) => hash);
     return { offered: listed("offered"), partly: listed("partly"), withheld: listed("withheld") };
   }

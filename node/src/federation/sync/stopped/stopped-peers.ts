@@ -17,7 +17,7 @@ import { STOP_NOTICE } from "../../../protocol/sync-messages.ts";
 
 export interface StoppedPeersParts {
   readonly file: string;
-  readonly access: Pick<AccessPolicy, "isReadable" | "isDownloadable" | "isCopyable">;
+  readonly access: Pick<AccessPolicy, "isReadable" | "allOffered" | "isCopyable">;
   readonly collections: () => readonly CollectionConfig[];
   readonly isTrusted: (peer: string) => boolean;
   /** Epoch milliseconds. */
@@ -76,12 +76,13 @@ export class StoppedPeers {
   /** The collections that the caller's policies may not copy, without those whose existence is a secret to it. */
   readonly withheldFrom = (caller: Caller): readonly string[] => {
     const { access, collections } = this.#parts;
+    const offered = new Set(access.allOffered(caller).map(({ name }) => name));
     const isKnown = (collection: string) =>
       access.isReadable(caller, collection) ||
       access.isCopyable(caller, collection) ||
       (caller.kind === "peer" && caller.isTrusted && this.#hasRead({ peer: caller.nodeId, collection }));
     return collections()
-      .filter(({ name, mirror }) => mirror === undefined && !access.isDownloadable(caller, name) && isKnown(name))
+      .filter(({ name, mirror }) => mirror === undefined && !offered.has(name) && isKnown(name))
       .map(({ name }) => name);
   };
 

@@ -3267,6 +3267,12 @@ export interface Texts {
       readonly overrule: string;
       readonly unnamed: (count: number, names: string) => string;
       readonly unnamedStep: string;
+      readonly withholds: (source: string, title: string) => string;
+      readonly withholdsFollows: string;
+      readonly copiesAt: (collection: string, holder: string) => string;
+      readonly overruled: string;
+      readonly widened: (holder: string) => string;
+      readonly widenedStep: string;
     };
     readonly noPeers: string;
     readonly ownCollections: string;
@@ -3432,6 +3438,7 @@ export interface Texts {
       readonly "withdrawn-for": (reason: string) => string;
       readonly "collection-returns": (name: string) => string;
       readonly "more-visible": () => string;
+      readonly "source-overruled": () => string;
       readonly "new-custodian": (name: string) => string;
       readonly "new-group": (name: string) => string;
       readonly "age-in-minutes": (minutes: string) => string;

@@ -221,10 +221,11 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       return viewOf(page);
     },
     preview: async (needs, { collection, id }, { caller, signal }) => {
-      if (!needs.withdrawnPages.of(collection).some((page) => page.id === id))
-        throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
+      const page = needs.withdrawnPages.of(collection).find((one) => one.id === id);
+      if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
       const entry = needs.access.manageable(caller, collection);
       const shown = await shownEffects(needs, { before: entry, after: entry, restored: id }, signal);
+      if (page.source !== undefined) return combined([{ notes: [{ code: "source-overruled" }], canUndo: true }, shown]);
       if (!needs.erasureStore.isActive({ collection, id })) return shown;
       const subject = needs.erasureStore.get({ collection, id })?.reason ?? "";
       return combined([{ notes: [{ code: "erasure-ends", subject }], canUndo: true }, shown]);
