@@ -247,17 +247,20 @@ export class Consortium implements AsyncDisposable {
     const { at, collection, file } = place;
     const { bytes, sha256, urls } = this.file(file);
     const { withdrawn, mustHold, mayHold } = this.model.of(at)[collection];
+    const mayBeHidden = this.model.followsSource(place);
     const json = { "content-type": "application/json" };
     const requests = {
       upload: {
         path: `warcs?filename=${file}.warc.gz`,
         options: { method: "POST", body: bytes, headers: { "content-type": "application/warc" } },
-        allowed: withdrawn.has(file) ? [409] : [...(mayHold.has(file) ? [200] : []), 201],
+        allowed: withdrawn.has(file)
+          ? [409]
+          : [...(mayHold.has(file) ? [200] : []), ...(mayBeHidden ? [409] : []), 201],
       },
       "withdraw-file": {
         path: `warcs/${sha256}`,
         options: { method: "DELETE" },
-        allowed: [202, 204, ...(mustHold.has(file) ? [] : [404])],
+        allowed: [202, 204, ...(mustHold.has(file) && !mayBeHidden ? [] : [404])],
       },
       "withdraw-page": {
         path: "withdrawn-pages",

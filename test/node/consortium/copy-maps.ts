@@ -23,7 +23,8 @@ const keptOf = ({ keptFiles, model }: Consortium): Subject => ({
 const newsOf = ({ files, model }: Consortium): Subject => ({
   nameAt: () => "news",
   samples: files,
-  withholds: (at, file) => model.of(at).news.withWithdrawnPage.has(file),
+  withholds: (at, file) =>
+    model.of(at).news.withWithdrawnPage.has(file) || model.followsSource({ at, collection: "news", file }),
 });
 
 /** @returns `undefined` if the archive has no such collection, or shows nothing of it yet */

@@ -37,7 +37,8 @@ export const nameOf = ({ at, collection, file }: Place): string => `archive ${at
 export async function wrongHoldings(consortium: Consortium, at: number, holdings: Holdings): Promise<string[]> {
   const check = async (place: Place): Promise<string | undefined> => {
     const { mustHold, mayHold } = consortium.model.of(at)[place.collection];
-    if (!holdings[place.collection].has(place.file)) return mustHold.has(place.file) ? "no longer listed" : undefined;
+    const isDue = mustHold.has(place.file) && !consortium.model.followsSource(place);
+    if (!holdings[place.collection].has(place.file)) return isDue ? "no longer listed" : undefined;
     if (!mayHold.has(place.file)) return "listed, but withdrawn or never offered";
     return (await read(consortium, place)).includes("wrong") ? "served with wrong bytes" : undefined;
   };
@@ -76,7 +77,7 @@ export async function unsettledHoldings(
   at: number,
   all: readonly Holdings[],
 ): Promise<string[]> {
-  const holdings = all[at] as Holdings;
+  const [{ model }, holdings] = [consortium, all[at] as Holdings];
   const found: string[] = [];
   for (const [file, onDisk] of holdings.disk.entries()) {
     const places = COLLECTIONS.filter((name) => holdings[name].has(file)).map((collection) => ({
@@ -84,12 +85,13 @@ export async function unsettledHoldings(
       collection,
       file,
     }));
-    if (places.length === 0 && onDisk !== "absent")
-      found.push(`archive ${at}, file ${file}: on the disk, but not listed`);
-    for (const place of places) found.push(...wrongState(place, holdings));
     const place = { at, collection: "news", file } as const;
+    if (places.length === 0 && onDisk !== "absent" && !model.followsSource(place))
+      found.push(`archive ${at}, file ${file}: on the disk, but not listed`);
+    for (const one of places) found.push(...wrongState(one, holdings));
     const source = all.findIndex(
-      (_other, from) => consortium.model.allowsCopy(from, at, file) && isIntact(all, { ...place, at: from }),
+      (_other, from) =>
+        model.allowsCopy(from, at, file) && model.sourcesAllow(from, at, file) && isIntact(all, { ...place, at: from }),
     );
     if (source >= 0 && !isIntact(all, place))
       found.push(`${nameOf(place)}: ${onDisk}, but archive ${source} offers it`);
@@ -111,7 +113,7 @@ export async function unservedFiles(consortium: Consortium, at: number, all: rea
     [...consortium.files.keys()].map((file) => ({ at, collection, file })),
   );
   const found: string[] = [];
-  for (const place of places.filter((one) => isIntact(all, one))) {
+  for (const place of places.filter((one) => isIntact(all, one) && !consortium.model.followsSource(one))) {
     if ((await read(consortium, place)).includes("failed")) found.push(`${nameOf(place)}: held, but not served`);
   }
   return found;
@@ -157,7 +159,8 @@ function policyProblem(
   if (!model.arePeers(at, from) || model.of(from).news.access === "Private") {
     return row === undefined || row.problem !== undefined ? undefined : "the peer offers nothing";
   }
-  const offered = [...files.keys()].filter(
+  const allowed = [...files.keys()].filter((file) => model.sourcesAllow(from, at, file));
+  const offered = allowed.filter(
     (file) => isIntact(all, { at: from, collection: "news", file }) && !model.of(at).news.withdrawn.has(file),
   );
   const missing = offered.filter((file) => !isIntact(all, { at, collection: "news", file }));
@@ -165,9 +168,11 @@ function policyProblem(
   const hashes = missing.map((file) => files[file]?.sha256 ?? "").toSorted();
   // A copy of a file that the peer has withdrawn since may still be counted.
   const onDisk = [...files.keys()].filter((file) => isIntact(all, { at, collection: "news", file })).length;
+  const named = row?.missing.map(({ hash }) => hash);
+  const ofAllowed = named?.filter((hash) => allowed.some((file) => files[file]?.sha256 === hash));
   const isHeldRight = (row?.held ?? -1) >= held && (row?.held ?? 0) <= onDisk;
-  const isMissingRight = String(row?.missing.map(({ hash }) => hash).toSorted()) === String(hashes);
-  const isStopped = missing.length > 0 && model.widensAccess(from, at);
+  const isMissingRight = String(ofAllowed?.toSorted()) === String(hashes);
+  const isStopped = (named?.length ?? 0) > 0 && model.widensAccess(from, at);
   const isRight = isHeldRight && isMissingRight && isStopped === (row?.problem !== undefined);
   return isRight ? undefined : `${held} are held, [${missing.join()}] are missing, and "stopped" is ${isStopped}`;
 }

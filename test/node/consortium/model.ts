@@ -3,6 +3,8 @@
  *
  * Each archive has two collections. Policies copy `news` between all archives. Each `own` is created in the browser and
  * is not copied, but may hold the same file as another collection.
+ *
+ * Once a source has restricted a file, its copies may be hidden. When they must be is the subject of `test/node/copies`.
  */
 import { type Access, COLLECTIONS, type Collection, LEVELS, type Place, type Step } from "./steps.ts";
 
@@ -22,6 +24,8 @@ interface CollectionState {
   readonly mustHold: Set<number>;
   /** The files that could have arrived by now without breaking a rule. */
   readonly mayHold: Set<number>;
+  /** Uploaded, so that no source decides on them. */
+  readonly collected: Set<number>;
   readonly withdrawn: Set<number>;
   readonly withWithdrawnPage: Set<number>;
 }
@@ -34,6 +38,7 @@ const newCollection = (): CollectionState => ({
   access: "Public",
   mustHold: new Set(),
   mayHold: new Set(),
+  collected: new Set(),
   withdrawn: new Set(),
   withWithdrawnPage: new Set(),
 });
@@ -42,6 +47,8 @@ export class Model {
   readonly #archives: ArchiveState[];
   readonly #snapshots = new Map<number, ArchiveState>();
   readonly #backups = new Map<number, ArchiveState>();
+  /** By file: the archives that have uploaded it into `news`, and whether each has restricted it since. */
+  readonly #sources = new Map<number, Map<number, boolean>>();
   #cutOff: readonly number[] = [];
 
   constructor(archives: number) {
@@ -65,7 +72,21 @@ export class Model {
     else if (step.kind === "approve") this.of(step.at).blocked.delete(step.peer);
     else if (step.kind === "snapshot") this.#snapshots.set(step.at, structuredClone(this.of(step.at)));
     else if (step.kind === "roll-back") this.#rollBack(step.at);
+    this.#noteRestrictions();
     this.#spread();
+  }
+
+  /** Whether a source may have made the archive hide the file, or its first page. That lasts, because nobody consents. */
+  followsSource({ at, collection, file }: Place): boolean {
+    if (collection !== "news" || this.of(at).news.collected.has(file)) return false;
+    return [...(this.#sources.get(file) ?? [])].some(([source, hasRestricted]) => source !== at && hasRestricted);
+  }
+
+  /** Whether the sources of the file let the policy of `to` take it from `from`, whichever of them `from` names. */
+  sourcesAllow(from: number, to: number, file: number): boolean {
+    if ([from, to].some((at) => this.followsSource({ at, collection: "news", file }))) return false;
+    const sources = [...(this.#sources.get(file)?.keys() ?? [])];
+    return this.of(from).news.collected.has(file) || !sources.some((one) => this.of(to).blocked.has(one));
   }
 
   /** A new volume cannot get the files that were damaged or missing on the former one. */
@@ -132,18 +153,32 @@ export class Model {
   restricts(at: number, audience: Audience, { file, page }: Page): boolean {
     return COLLECTIONS.some((collection) => {
       const { access, mustHold, withdrawn, withWithdrawnPage } = this.of(at)[collection];
-      const isClosed = audience === "public" && access !== "Public" && mustHold.has(file);
+      const isHeld = mustHold.has(file) && !this.followsSource({ at, collection, file });
+      const isClosed = audience === "public" && access !== "Public" && isHeld;
       return isClosed || withdrawn.has(file) || (page === 0 && withWithdrawnPage.has(file));
     });
   }
 
   #changeFile(kind: Step["kind"], { at, collection, file }: Place): void {
     const state = this.of(at)[collection];
+    if (kind === "upload" && collection === "news") {
+      if (!this.followsSource({ at, collection, file })) state.collected.add(file);
+      this.#sources.getOrInsert(file, new Map()).getOrInsert(at, false);
+    }
     if (kind === "upload") for (const set of [state.mustHold, state.mayHold]) set.add(file);
     if (kind === "withdraw-page") state.withWithdrawnPage.add(file);
     if (kind !== "withdraw-file") return;
     state.withdrawn.add(file);
     for (const set of [state.mustHold, state.mayHold]) set.delete(file);
+  }
+
+  #noteRestrictions(): void {
+    for (const [file, sources] of this.#sources) {
+      for (const source of sources.keys()) {
+        const { access, withdrawn, withWithdrawnPage } = this.of(source).news;
+        if (access !== "Public" || withdrawn.has(file) || withWithdrawnPage.has(file)) sources.set(source, true);
+      }
+    }
   }
 
   /** The access level of `news` is in the configuration file, which is not part of a snapshot. */

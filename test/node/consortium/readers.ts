@@ -79,8 +79,16 @@ export async function unsettledResults(
   return forEachAudience(async (audience) => {
     const result = await consortium.member(at).json<SearchResult>(audience, SEARCH);
     const urls = new Set(result.hits.map(({ url }) => url));
+    // A closed collection that still has the copy hides those of the peers too.
+    const mayRestrict = ({ file }: Page) =>
+      audience === "public" &&
+      consortium.model.of(at).news.access !== "Public" &&
+      all[at]?.news.has(file) === true &&
+      consortium.model.followsSource({ at, collection: "news", file });
     const isHeld = (page: Page) =>
-      sourcesOf(consortium, at, audience, page).some((source) => isIntact(all, { ...source, file: page.file }));
+      sourcesOf(consortium, at, audience, page)
+        .map((source) => ({ ...source, file: page.file }))
+        .some((place) => isIntact(all, place) && !consortium.model.followsSource(place) && !mayRestrict(page));
     const lacking = pagesOf(consortium)
       .filter(isHeld)
       .map(urlOf)

@@ -43,7 +43,7 @@ async function hasKnownCopy(consortium: Consortium, at: number, holder: number, 
   if (collection !== "news" || holder === at) return true;
   const file = files.findIndex((one) => one.sha256 === sha256);
   const { access, withWithdrawnPage } = model.of(holder).news;
-  return access !== "Private" && !withWithdrawnPage.has(file);
+  return access !== "Private" && !withWithdrawnPage.has(file) && !model.followsSource({ at: holder, collection, file });
 }
 
 /** A map also includes the files that only other holders have or had. One of them may have no intact copy. */

@@ -139,6 +139,8 @@ test("a source learns that a holder has overruled its level, and its takedowns s
   await world.pass("15s");
   expect(await problemsOf(A)).toContain("copies-widened");
   expect(await holderState(A, { collection, id: other.hash }, B)).toBe("hidden");
+  await B.restart(() => rotateIdentityKey(localFiles(B.place.dataDir).keys, new Date()).then(() => undefined));
+  await world.pass("60s");
   await B.place.ask("copy-source-overrule", { collection, source: A.id, undo: true });
   await world.pass("15s");
   expect(await problemsOf(A)).not.toContain("copies-widened");

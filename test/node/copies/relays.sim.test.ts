@@ -160,6 +160,13 @@ test("a holder that returns from a snapshot keeps a file that it has only withdr
   await world.pass("60s");
   expect(await shown(B, pages.target, pages.sibling, pages.other)).toEqual([false, true, true]);
   expect(await B.collections()).not.toContain(`${collection}-withdrawn`);
+
+  const restoreAgain = await B.snapshot();
+  await B.place.ask("withdraw", { collection, hash: files.target.sha256, trash: true });
+  await world.pass("30s");
+  await restoreAgain();
+  await world.pass("60s");
+  expect(await shown(B, pages.sibling, pages.other), "its own removal").toEqual([false, true]);
 });
 
 test("a relay that has overruled the level of a source does not make others hide their copies", async () => {

@@ -67,7 +67,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
     collectionHolders: { full: () => [], plain: () => [] },
-    policyProgress: { sources: { consents: { list: () => [] } } },
+    policyProgress: { sources: { consents: { list: () => [] }, holders: { widening: () => [] } } },
     mirrorFiles: async () => undefined,
     groups: { views: () => [] },
     campaigns: { all: () => [] },

@@ -54,10 +54,12 @@ export const sourceDecisions: DecisionSource<FeatureNeeds> = (needs, { nameOf, l
 
 export const sourceProblems: ProblemSource<FeatureNeeds> = (needs, { language }) => {
   const [t, mirrors] = [POLICY_TEXTS[language].sources, MIRROR_TEXTS[language]];
-  const restricted = new Set(
-    needs.collectionList.own().flatMap(({ name, access }) => (access === "Public" ? [] : name)),
-  );
-  const widening = needs.policyProgress.sources.holders.widening().filter((one) => restricted.has(one.collection));
+  // The copies of a private collection are hidden all the same.
+  const widening = needs.policyProgress.sources.holders
+    .widening()
+    .filter((one) =>
+      needs.collectionList.own().some(({ name, access }) => name === one.collection && access === "Federation"),
+    );
   const ofHolders = widening.map(({ collection, nodeId }): StateItem => {
     const holder = needs.federation.names.of(nodeId);
     return {

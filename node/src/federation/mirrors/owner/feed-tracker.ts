@@ -94,19 +94,24 @@ export class FeedTracker {
       else {
         const shorter = hasGone ? await this.#withdrawnStarts(feed, signal) : [];
         await this.#findVariants(signal);
-        return yield [...entries, ...ofSources, ...shorter, ...this.#editEntries()];
+        return yield [...ofSources, ...entries, ...shorter, ...this.#editEntries()];
       }
     }
   }
 
   async #followSources(feed: FeedState, signal: AbortSignal): Promise<readonly FeedEntry[]> {
-    const withheld = await this.#parts.services.policyCopies.withWithheldPages(this.#collection, signal);
+    const { holdings, policyCopies } = this.#parts.services;
+    const withheld = await policyCopies.withWithheldPages(this.#collection, signal);
     // The next pass over all files lists those that are shown again.
     if (!this.#withheld.isSubsetOf(withheld)) this.#restart(this.#cursor.epoch);
     this.#withheld = withheld;
-    return [...withheld]
-      .filter((file) => feed.causeOf(file) !== "takedown")
-      .map((file) => ({ type: "file-withdrawal", file, withdrawn: true, cause: WITHHELD_BY_SOURCE }));
+    const held = withheld.size === 0 ? withheld : await holdings.heldOf(this.#collection, [...withheld], signal);
+    return [...withheld].flatMap((file): readonly FileWithdrawal[] => {
+      if (!held.has(file)) return withdrawalOf(feed, file, "takedown");
+      return feed.isWithheldBySource(file)
+        ? []
+        : [{ type: "file-withdrawal", file, withdrawn: true, cause: WITHHELD_BY_SOURCE }];
+    });
   }
 
   #restart(epoch: string): void {
@@ -188,10 +193,9 @@ function removalOf(feed: FeedState, file: string, { withdrawal }: FileState): re
 function withdrawalOf(feed: FeedState, file: string, ownCause: Cause | undefined): readonly FileWithdrawal[] {
   const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
   if (cause === undefined) return [];
+  if (feed.isWithheldBySource(file)) return [{ type: "file-withdrawal", file, withdrawn: true, cause: "takedown" }];
   const isStricter = published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published);
-  return isStricter || (cause === "takedown" && feed.isWithheldBySource(file))
-    ? [{ type: "file-withdrawal", file, withdrawn: true, cause }]
-    : [];
+  return isStricter ? [{ type: "file-withdrawal", file, withdrawn: true, cause }] : [];
 }
 
 function hashesIn(ids: Uint8Array): readonly string[] {

@@ -76,6 +76,7 @@ class Archive {
       withdrawnPages: Object.assign(this.pages, { attachedRanges: async () => [] }),
       erasureStore: new ErasureStore(edits),
       mirrorStates: { all: new Map() },
+      policyCopies: { withWithheldPages: async () => new Set() },
       history: { states: async () => new Map() },
       collections: { totals: async () => new Map() },
     };

@@ -77,11 +77,16 @@ export class PolicyHolders {
   /** The trusted holders that have last reported that they show the copies more widely than this archive allows. */
   widening(): readonly { readonly collection: string; readonly nodeId: string }[] {
     const { edits, stored, partners } = this.#parts;
-    return stored.all().flatMap(({ key, value }) => {
+    const widening = stored.all().flatMap(({ key, value }) => {
       const [collection = "", holder = ""] = key.split("/");
       const nodeId = edits.presentId(holder);
-      return isReport(value) && value.widened && partners().includes(nodeId) ? { collection, nodeId } : [];
+      // A report under the present id replaces those under former ones.
+      const isReplaced = holder !== nodeId && isReport(stored.get(`${collection}/${nodeId}`)?.value);
+      return !isReplaced && isReport(value) && value.widened && partners().includes(nodeId)
+        ? { collection, nodeId }
+        : [];
     });
+    return [...new Map(widening.map((one) => [`${one.collection}/${one.nodeId}`, one])).values()];
   }
 
   /** Stores that the peer has copies. A full volume must not keep it from getting files, so this never rejects. */
