@@ -10,7 +10,10 @@ const roleRule = object(
     },
     optional: {
       group: string(
-        { description: "Name, path or id of a group at the provider.", absent: "All users of the provider." },
+        {
+          description: "Name, path or id of a group at the provider. `*`: all its users.",
+          absent: "The rule grants nothing.",
+        },
         { minLength: 1, maxLength: 256 },
       ),
       collection: string(

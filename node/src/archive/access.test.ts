@@ -23,6 +23,12 @@ test("networks open a collection to IP addresses in them, and to no other value 
   }
 });
 
+test("only an administrator gets the files with withdrawn pages", () => {
+  const access = new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]);
+  const gets = (role: Role) => access.isUnrestricted({ kind: "token", grants: grantsOf(role, "web") }, "web");
+  expect([gets("reader"), gets("contributor"), gets("administrator")]).toEqual([false, false, true]);
+});
+
 test("a contributor can upload, and only an administrator can restore a withdrawn file", () => {
   const access = new AccessPolicy([{ name: "web", access: "Public", embargoSeconds: 0, exclude: [] }]);
   const upload = (role: Role, again: boolean) =>

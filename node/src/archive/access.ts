@@ -194,12 +194,12 @@ export class AccessPolicy {
     );
   }
 
-  /** Whether the caller may also have the files that contain hidden captures. */
+  /** Whether the caller may also have the files that contain withdrawn pages. */
   isUnrestricted(caller: Caller, name: string): boolean {
     const collection = this.#collections.get(name);
     if (collection === undefined) return this.quarantinesOf(caller).includes(name);
     return (
-      isContributor(caller, collection) ||
+      (collection.mirror === undefined && hasRole(caller, "administrator", name)) ||
       isCustodian(asCopier(caller, collection, this.#presentId), collection, this.#presentId)
     );
   }
@@ -500,12 +500,12 @@ function isAdmitted(caller: Caller, collection: CollectionConfig): boolean {
 /** Cached per collection, because every request needs them. */
 const readingRooms = new WeakMap<CollectionConfig, AddressTest>();
 
-function isInNetwork(collection: CollectionConfig, { address, forwardedFor = [] }: ClientAddress): boolean {
+function isInNetwork(collection: CollectionConfig, { address }: ClientAddress): boolean {
   const { networks = [] } = collection;
   if (networks.length === 0 || address === undefined) return false;
   const isInside = readingRooms.get(collection) ?? inNetworks(networks);
   readingRooms.set(collection, isInside);
-  return isInside(address) && forwardedFor.every(isInside);
+  return isInside(address);
 }
 
 /** The `reader` role does not give access to hidden captures. */

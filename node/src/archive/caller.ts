@@ -12,10 +12,8 @@ export type Caller =
 
 /** Where a browser is, for reading rooms. */
 export interface ClientAddress {
-  /** IP address; absent if another website may have caused the request. */
+  /** IP address; absent if another website may have caused the request, or an untrusted proxy has forwarded it. */
   readonly address?: string | undefined;
-  /** Unverified addresses for which `address` may be a proxy. The reader can be at any of them. */
-  readonly forwardedFor?: readonly string[];
 }
 
 /** Holds a token of this archive, or has logged in. A login does not end access in a reading room. */

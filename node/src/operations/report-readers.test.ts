@@ -20,7 +20,7 @@ test("a report is only for the caller who opened it, with the same roles", async
 test("a report continues from another address, and is told of it", async () => {
   const [readers, seen] = [new ReportReaders(), [] as unknown[]];
   const id = readers.open({ ...ann, address: "192.0.2.1" }, parts(), (caller) => seen.push(caller));
-  const moved = { ...ann, address: "192.0.2.2", forwardedFor: ["192.0.2.3"] };
+  const moved = { ...ann, address: "192.0.2.2" };
   expect([await readers.read(moved, id), seen]).toEqual(["part", [moved]]);
 });
 

@@ -14,7 +14,7 @@ interface Report {
 }
 
 /** Behind several proxies or a pool of addresses, each request of one command can come from another address. */
-const withoutAddress = (caller: Caller) => ({ ...caller, address: undefined, forwardedFor: undefined });
+const withoutAddress = (caller: Caller) => ({ ...caller, address: undefined });
 
 export class ReportReaders {
   /** The one that was read longest ago comes first. */

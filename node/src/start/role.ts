@@ -31,6 +31,7 @@ import { type NodeIdentity, openIdentity } from "../federation/identity/node-ide
 import { MEMBER_NAME_HEADER } from "../model/replicas/member-api.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
 import { dataFiles } from "../platform/config/data-files.ts";
+import { badUsage } from "../platform/config/errors.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
@@ -77,11 +78,7 @@ async function discardThumbnails(dataDir: string): Promise<void> {
 }
 
 /** Must be called while no node is running in this process. */
-export async function assumeRole(
-  loaded: LoadedConfig,
-  ports: KeptPorts,
-  memberName: string | undefined,
-): Promise<Role> {
+export async function assumeRole(loaded: LoadedConfig, ports: KeptPorts, self: string | undefined): Promise<Role> {
   const { config } = loaded;
   const { primary, dataDir } = config;
   const { progressCopied, progressDrafts } = dataFiles(dataDir);
@@ -94,12 +91,12 @@ export async function assumeRole(
     await takeOverProgress(dataDir, false);
     return loaded;
   }
+  if (!self) throw badUsage(`set ARCHIVE_MEMBER to the name of this process. That of the primary is ${primary.name}`);
   await finishRewind(dataDir, { keepsIndexes: config.objectStore !== undefined });
   const current = ({ federation }: NodeIdentity) => assignmentOf({ name: config.name, primary }, federation.current);
   const isByOperator = ({ federation }: NodeIdentity) => assignmentIn(federation.current, config.name) !== undefined;
   const started = current(await openIdentity(loaded, () => new Date()));
   const { name, url } = started;
-  const self = memberName || primary.name;
   const member = isPrimary(started, self) ? "primary" : "replica";
   if (member === "replica") {
     await followLedger(config, started);

@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import type { ArchiveServices } from "../archive/archive.ts";
 import type { Settings } from "../archive/settings/settings.ts";
-import { isForProvider } from "../contract/settings/roles.ts";
+import { rulesInEffect } from "../contract/settings/roles.ts";
 import type { NodeIdentity } from "../federation/identity/node-identity.ts";
 import type { Component } from "../platform/lifecycle/component.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
@@ -54,7 +54,7 @@ export async function createLogins(
   { edits, settings }: Pick<ArchiveServices, "edits" | "settings">,
   provider: OpenIdConfig | undefined,
 ): Promise<{ readonly logins: Logins; readonly openId: OpenIdLogin | undefined }> {
-  const roleRules = () => settings.list("roles").filter((rule) => isForProvider(rule, provider?.issuer));
+  const roleRules = () => rulesInEffect(settings.entries("roles"), provider?.issuer);
   const logins = new Logins({
     secret: () => token.digest && createHmac("sha256", serviceKeyBytes(keys())).update(token.digest).digest(),
     isAccessToken: (offered) => token.matches(offered),

@@ -113,7 +113,8 @@ export class Member {
     };
     await writeFile(this.#configFile, JSON.stringify(config));
     const args = ["--config", this.#configFile, "--allow-net", `${allowed}/32`];
-    this.#node = await startArchiveNode({ dataDir: this.dataDir, host, port: this.port, web: true, args });
+    const env = { ARCHIVE_MEMBER: config.primary.name };
+    this.#node = await startArchiveNode({ dataDir: this.dataDir, host, port: this.port, web: true, args, env });
     this.nodeId = this.#node.nodeId;
     this.nodeIds.add(this.nodeId);
     return this.#node;

@@ -1,4 +1,5 @@
 /** Which forwarded addresses open a reading room. */
+import { Agent, request } from "undici";
 import { expect, test } from "vitest";
 import { startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
@@ -12,7 +13,7 @@ async function enters({ webUrl }: TestNode, ...chain: readonly string[]): Promis
   return (await response.text()).includes('"room"');
 }
 
-test("without a list, a chain opens a reading room only if all of it is inside, and is reported", async () => {
+test("without a list, only a proxy on this machine leads into a reading room, and another is named", async () => {
   await using node = await startWithConfig({ collections }, { web: true });
   expect(await enters(node, READER)).toBe(true);
   expect(await enters(node, STRANGER)).toBe(false);
@@ -21,8 +22,27 @@ test("without a list, a chain opens a reading room only if all of it is inside, 
   expect(await enters(node, STRANGER, PROXY)).toBe(false);
   expect(await enters(node, READER, STRANGER)).toBe(false);
   expect(await enters(node, "unknown", PROXY)).toBe(false);
-  expect(await enters(node, READER, PROXY)).toBe(true);
-  expect(await node.statusPage()).toContain("trustedProxies");
+  expect(await enters(node, READER, PROXY)).toBe(false);
+  expect(await node.statusPage()).toContain(`requests that ${PROXY} forwards`);
+});
+
+test.for([
+  { "x-forwarded-for": READER, "x-forwarded-proto": "https" },
+  { "x-forwarded-proto": "https" },
+  { forwarded: `for=${STRANGER}` },
+  { "x-real-ip": STRANGER },
+  { via: "1.1 squid" },
+])("another sender enters no room with %j, although it is inside", { tags: "linux" }, async (forwarded) => {
+  await using node = await startWithConfig({ collections, behindProxy: true }, { web: true });
+  await using cleanUp = new AsyncDisposableStack();
+  // The one loopback address that does not count as this machine.
+  const dispatcher = cleanUp.adopt(new Agent({ localAddress: "127.0.0.6" }), (agent) => agent.close());
+  const sees = async (headers: object) => {
+    const { body } = await request(`${node.webUrl}/api/v1/collections`, { dispatcher, headers: { ...headers } });
+    return (await body.text()).includes('"room"');
+  };
+  expect([await sees({}), await sees(forwarded)]).toEqual([true, false]);
+  expect(await node.statusPage()).toContain("requests that 127.0.0.6 forwards");
 });
 
 test("listed proxies are skipped, and are never taken for readers", async () => {
@@ -40,8 +60,7 @@ test("listed proxies are skipped, and are never taken for readers", async () => 
 
 test("a proxy inside the room that the list omits does not open it to its clients", async () => {
   await using node = await startWithConfig({ collections, trustedProxies: [PROXY] }, { web: true });
-  expect(await enters(node)).toBe(true);
-  expect(await enters(node, STRANGER)).toBe(false);
+  expect([await enters(node), await enters(node, READER), await enters(node, STRANGER)]).toEqual([false, false, false]);
 });
 
 test("an empty list trusts no proxy", async () => {

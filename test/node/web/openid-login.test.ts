@@ -44,6 +44,8 @@ beforeAll(async () => {
       roles: [
         { group: "archivists", role: "administrator" },
         { group: "staff", role: "contributor", collection: "hidden" },
+        // Grants nothing.
+        { role: "administrator" },
       ],
     },
     listen: { federation: "127.0.0.1:0" },

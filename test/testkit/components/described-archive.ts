@@ -54,7 +54,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
     hollowRevisits: { summaryOf: () => undefined },
     holdings: { filesOf: async () => damagedFile?.collections.map((collection) => ({ collection })) },
     blobs: { blob: async () => ({ ...damagedFile, fault: damagedFile?.isMissing ? "missing" : "damaged" }) },
-    settings: { problems: () => [], list: () => [], get: () => undefined },
+    settings: { problems: () => [], list: () => [], entries: () => [], get: () => undefined },
     withdrawnPages: { of: () => archive.withdrawals ?? [] },
   };
   const requests = Array.from({ length: archive.undecidedRequests ?? 0 }, () => ({ state: "received" }));

@@ -66,7 +66,14 @@ export type RunningArchive = Awaited<ReturnType<typeof running>>;
 
 async function running(dataDir: string, { configFile }: ConfiguredNode) {
   const cleanUp = new AsyncDisposableStack();
-  const node = cleanUp.use(await startArchiveNode({ dataDir, web: true, args: ["--config", configFile] }));
+  const node = cleanUp.use(
+    await startArchiveNode({
+      dataDir,
+      web: true,
+      args: ["--config", configFile],
+      env: { ARCHIVE_MEMBER: "archive-0" },
+    }),
+  );
   const archive = cleanUp.use(new NodeArchive(node));
   return {
     archive,

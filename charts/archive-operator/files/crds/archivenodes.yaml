@@ -2321,7 +2321,7 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 256
-                            description: "Name, path or id of a group at the provider. Absent: All users of the provider."
+                            description: "Name, path or id of a group at the provider. `*`: all its users. Absent: The rule grants nothing."
                           collection:
                             type: string
                             minLength: 1
@@ -5908,7 +5908,7 @@ spec:
                                 type: string
                                 minLength: 1
                                 maxLength: 256
-                                description: Name, path or id of a group at the provider.
+                                description: "Name, path or id of a group at the provider. `*`: all its users."
                               collection:
                                 type: string
                                 minLength: 1

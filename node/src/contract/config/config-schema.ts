@@ -445,7 +445,7 @@ export const NodeConfigSchema = Type.Object({
           minLength: 1,
           maxLength: 253,
           description:
-            "Name of the primary, such as that of its pod. A process whose environment variable `ARCHIVE_MEMBER` has another value is a read replica.",
+            "Name of the primary, such as that of its pod. Each process needs its own name in the environment variable `ARCHIVE_MEMBER`. Those with another name are read replicas.",
         }),
         url: Type.String({
           ...HTTPS_ORIGIN,

@@ -8,8 +8,8 @@ export const RoleRuleSchema = Type.Object({
     Type.String({
       minLength: 1,
       maxLength: 256,
-      description: "Name, path or id of a group at the provider.",
-      "x-absent": "everyone with an account at the provider",
+      description: "Name, path or id of a group at the provider. `*`: everyone with an account there.",
+      "x-absent": "the rule grants nothing",
     }),
   ),
   role: Type.Union([Type.Literal("reader"), Type.Literal("contributor"), Type.Literal("administrator")], {
@@ -33,6 +33,26 @@ export function isForProvider(rule: RoleRule, issuer: string | undefined): boole
   return rule.issuer === undefined || rule.issuer === issuer;
 }
 
+export const EVERY_ACCOUNT = "*";
+
+interface OwnedRule {
+  readonly value: RoleRule;
+  readonly owner: string;
+}
+
+/** Users are asked whether they mean every account, and their rule is then stored without a group. Nobody else is asked. */
+export const lacksGroup = ({ value, owner }: OwnedRule): boolean => owner !== "user" && value.group === undefined;
+
+/** The rules that grant something, with no group for every account. */
+export function rulesInEffect(rules: readonly OwnedRule[], issuer: string | undefined): readonly RoleRule[] {
+  return rules
+    .filter((one) => isForProvider(one.value, issuer) && !lacksGroup(one))
+    .map(({ value, owner }) => {
+      const { group, ...rest } = value;
+      return owner !== "user" && group === EVERY_ACCOUNT ? rest : value;
+    });
+}
+
 /** The role is part of the key, so lowering one removes a rule. Restores and promotions keep removals. */
 export const ROLES: EntryKind<RoleRule> = {
   schema: RoleEntrySchema,
@@ -40,7 +60,7 @@ export const ROLES: EntryKind<RoleRule> = {
   keyOf: ({ group = null, role, collection = null }) => JSON.stringify([group, role, collection]),
   mayRepeat: true,
   collectionOf: ({ collection }) => collection,
-  // Ignoring a misspelt `group` or `collection` would grant the role to everyone, or everywhere.
+  // Ignoring a misspelt `collection` would grant the role everywhere.
   problemOf: (rule) => {
     const unknown = Object.keys(rule).find((name) => !Object.hasOwn(RoleEntrySchema.properties, name));
     return unknown === undefined

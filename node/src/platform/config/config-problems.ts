@@ -47,7 +47,7 @@ export function closeUnknownRestrictions(written: Members): {
   const problems = unknownIn(NodeConfigSchema as unknown as Shape, written, []).map((member) => ({
     path: `/${member.path.join("/")}`,
     closedCollections: collectionsClosedBy(member, names),
-    // Without `group` or `collection`, a rule applies to every account or to the whole archive.
+    // Without `collection`, a rule applies to the whole archive.
     disablesRole: member.path[0] === "login" && member.path[1] === "roles",
   }));
   const closed = new Set(problems.flatMap(({ closedCollections }) => closedCollections));

@@ -1,4 +1,5 @@
 /** Determines where a request comes from, behind any number of proxies. */
+import { isIP } from "node:net";
 import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ClientAddress } from "../../archive/caller.ts";
@@ -16,9 +17,7 @@ declare module "fastify" {
 /** Without 127.0.0.6, from which an Istio sidecar passes on any client's request without adding to the header. */
 const LOOPBACK = /^(::ffff:)?127\.(?!0\.0\.6$)|^::1$/;
 const REPORTED_MS = 3_600_000;
-const UNLISTED_PROXY =
-  "requests come through a proxy that is not in trustedProxies, and open a reading room only if all addresses in " +
-  "X-Forwarded-For are inside it. If the proxy is yours, list all your proxies there";
+const PROXY_HEADERS = ["x-forwarded-for", "x-forwarded-proto", "x-forwarded-host", "x-real-ip", "forwarded", "via"];
 
 /** For Fastify. Without a list, only the entry that the nearest proxy appended is trusted. */
 export function proxyTrust(forwardedBy: ForwardedBy): false | ((address: string, hop: number) => boolean) {
@@ -27,17 +26,26 @@ export function proxyTrust(forwardedBy: ForwardedBy): false | ((address: string,
   return (address, hop) => hop === 0 && (forwardedBy === "any-proxy" || LOOPBACK.test(address));
 }
 
-/** For reading rooms. Rate limits use `request.ip`, which a client cannot choose. */
-export function clientAddressOf({ headers, ip, server }: FastifyRequest): ClientAddress {
+/** The nearest sender that is no trusted proxy. It has no address if such a proxy names no client. */
+function senderOf({ headers, server, socket }: FastifyRequest): ClientAddress & { readonly isProxy: boolean } {
+  const isListed = server.proxies?.forwardedBy;
+  const isForwarded = PROXY_HEADERS.some((name) => headers[name] !== undefined);
+  const isTrusted =
+    typeof isListed === "function"
+      ? isListed
+      : (address: string, hop: number) => isForwarded && hop === 0 && LOOPBACK.test(address);
   const chain = String(headers["x-forwarded-for"] ?? "")
     .split(",")
     .flatMap((entry) => entry.trim() || []);
-  const isListed = server.proxies?.forwardedBy;
-  if (typeof isListed !== "function") return chain.length > 1 ? { address: ip, forwardedFor: chain } : { address: ip };
-  // A proxy that names no client may be passing on anybody's request.
-  if (isListed(ip)) return {};
-  const forwardedFor = chain.filter((address) => address !== ip && !isListed(address));
-  return forwardedFor.length > 0 ? { address: ip, forwardedFor } : { address: ip };
+  const hops = [socket.remoteAddress ?? "", ...chain.toReversed()];
+  const at = hops.findIndex((address, hop) => !isTrusted(address, hop));
+  return { address: hops[at], isProxy: at === 0 ? isForwarded : at > 0 && at < chain.length };
+}
+
+/** For reading rooms, which no other proxy enters. Rate limits use `request.ip`. */
+export function clientAddressOf(request: FastifyRequest): ClientAddress {
+  const { address, isProxy } = senderOf(request);
+  return isProxy || address === undefined ? {} : { address };
 }
 
 interface ReportParts {
@@ -46,15 +54,16 @@ interface ReportParts {
   readonly logger: Logger;
 }
 
-/** Any client can cause this note, so it quotes nothing from the request, and ends by itself. */
+/** Any client can cause this note, so it quotes only a valid address, and ends by itself. */
 export function reportUnlistedProxies(app: FastifyInstance, { access, state, logger }: ReportParts): void {
-  let untilMs = 0;
-  state.check("proxy-unlisted", () => (performance.now() < untilMs ? UNLISTED_PROXY : undefined));
+  let [untilMs, note] = [0, ""];
+  state.check("proxy-unlisted", () => (performance.now() < untilMs ? note : undefined));
   app.addHook("onRequest", (request, _reply, done) => {
-    const { "x-forwarded-for": forwarded, [READER_PROTOCOL_HEADER]: ofReplica } = request.headers;
-    const mayMatter = forwarded !== undefined && ofReplica === undefined && access.hasReadingRooms;
-    if (mayMatter && clientAddressOf(request).forwardedFor !== undefined) {
-      if (performance.now() >= untilMs) logger.warn({ proxy: request.ip.slice(0, 64) }, UNLISTED_PROXY);
+    const mayMatter = access.hasReadingRooms && request.headers[READER_PROTOCOL_HEADER] === undefined;
+    const { address = "", isProxy = false } = mayMatter ? senderOf(request) : {};
+    if (isProxy && isIP(address) !== 0) {
+      note = `requests that ${address} forwards enter no reading room. If this proxy is yours, list all your proxies in trustedProxies`;
+      if (performance.now() >= untilMs) logger.warn({ proxy: address }, note);
       untilMs = performance.now() + REPORTED_MS;
     }
     done();

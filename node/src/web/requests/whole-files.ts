@@ -1,5 +1,5 @@
 /**
- * Restricts downloads of stored files that contain hidden captures to contributors and custodians, and those of restricted
+ * Restricts downloads of stored files that contain withdrawn pages to administrators and custodians, and those of restricted
  * copies to the peers that their sources allow.
  */
 

@@ -100,7 +100,7 @@ export const PROBLEMS = {
     title: "Whole files of this collection require a valid bearer token",
     advice:
       "The collection has an embargo, exclusions or withdrawn pages, and the file may contain hidden captures: " +
-      "read single captures or, except at a mirror, send a contributor's token.",
+      "read single captures or, except at a mirror, send a contributor's token, and for withdrawn pages an administrator's.",
     retryable: false,
   },
   "not-whitelisted": {

@@ -6,7 +6,7 @@ import type { CrawlSettings } from "../../../collect/crawl/crawl-service.ts";
 import { type UserSetting, UserSettingSchema } from "../../../contract/admin/user-settings.ts";
 import { rulesOf } from "../../../contract/collections/collection-rules.ts";
 import { SETTING_KINDS, type SettingKind, type SettingValue } from "../../../contract/settings/kinds.ts";
-import { isForProvider } from "../../../contract/settings/roles.ts";
+import { EVERY_ACCOUNT, isForProvider } from "../../../contract/settings/roles.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { hasQuery } from "../../collect/sources/saved-queries.ts";
 import type { FeatureNeeds } from "./needs.ts";
@@ -69,7 +69,8 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
     return { value: { name, ...(webhookFormat && { webhookFormat }), ...(email && { email: recipients }) } };
   },
   watches: asStored,
-  roles: (value, { openId }) => (isForProvider(value, openId?.issuer) ? { value } : ineffective()),
+  roles: (value, { openId }) =>
+    isForProvider(value, openId?.issuer) ? { value: { ...value, group: value.group ?? EVERY_ACCOUNT } } : ineffective(),
   allowInBrowser: ineffective,
   relay: asStored,
   appearance: asStored,

@@ -2,6 +2,7 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { WithdrawnPage } from "../../../archive/withdrawals/withdrawn-pages.ts";
+import { lacksGroup } from "../../../contract/settings/roles.ts";
 import { hasInvalidDate } from "../../../model/takedowns/address-in-time.ts";
 import type { ConfigProblem } from "../../../platform/config/config-problems.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -40,7 +41,16 @@ export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> =
       nextStep: invalid.steps[shownOwner(owner, page.owner)],
     };
   });
-  return [...unknown, ...entries].map((item) => ({ ...item, level: "setting-invalid" }));
+  const roles = settings
+    .entries("roles")
+    .filter(lacksGroup)
+    .map(({ value, owner }) => ({
+      name: invalid.role(value.role),
+      state: invalid.state,
+      reason: invalid.noGroup,
+      nextStep: invalid.steps[shownOwner(owner, page.owner)],
+    }));
+  return [...unknown, ...entries, ...roles].map((item) => ({ ...item, level: "setting-invalid" }));
 };
 
 /** A collection can have very many withdrawals. Their list stays the same object until one changes. */

@@ -2622,6 +2622,8 @@ export interface Texts {
     readonly noProvider: Html;
     readonly otherProvider: (issuer: string) => string;
     readonly empty: string;
+    readonly noGroup: string;
+    readonly noGroupEffect: string;
     readonly everyone: string;
     readonly inCollection: (name: string) => string;
     readonly change: string;
@@ -4511,6 +4513,8 @@ export interface Texts {
     };
     readonly invalid: {
       readonly name: (kind: string, entry: string) => string;
+      readonly role: (role: string) => string;
+      readonly noGroup: string;
       readonly state: string;
       readonly kept: string;
       readonly ignored: string;

@@ -6,7 +6,13 @@ import type { ChangeDetails } from "../../../../archive/edits/audit-log.ts";
 import type { Entry } from "../../../../archive/settings/settings.ts";
 import { noCollection } from "../../../../contract/message-phrases.ts";
 import { entryKey } from "../../../../contract/settings/accept-entries.ts";
-import { isForProvider, type RoleRule, RoleRuleSchema } from "../../../../contract/settings/roles.ts";
+import {
+  EVERY_ACCOUNT,
+  isForProvider,
+  lacksGroup,
+  type RoleRule,
+  RoleRuleSchema,
+} from "../../../../contract/settings/roles.ts";
 import { OperationError } from "../../../../operations/errors.ts";
 import { operationsWith } from "../../../../operations/operation.ts";
 import { entryRemoved } from "../../../../operations/preview.ts";
@@ -22,7 +28,9 @@ const RuleSchema = Type.Object({
   ...Id.properties,
   ...RoleRuleSchema.properties,
   owner: OwnerSchema,
-  isInEffect: Type.Boolean({ description: "False if the rule was made for another provider" }),
+  isInEffect: Type.Boolean({
+    description: "False if the rule was made for another provider, or is declared without a group",
+  }),
 });
 
 export const LOGIN_ROLE_OPERATIONS = {
@@ -55,7 +63,12 @@ export const LOGIN_ROLE_OPERATIONS = {
       if (collection !== undefined && !collectionList.all().some(({ name }) => name === collection))
         throw invalid(`there is ${noCollection(collection)}`);
       if (openId === undefined) throw invalid("no OpenID provider is configured");
-      const rule: RoleRule = withoutUndefined({ group, role, collection, issuer: openId.issuer });
+      const rule: RoleRule = withoutUndefined({
+        group: group === EVERY_ACCOUNT ? undefined : group,
+        role,
+        collection,
+        issuer: openId.issuer,
+      });
       const key = entryKey("roles", rule);
       const before = settings.get("roles", key);
       if (before === undefined) checkNewEntry(settings, "roles", key);
@@ -99,7 +112,14 @@ function entryOf({ settings }: FeatureNeeds, id: string): Entry<RoleRule> {
 
 function viewOf({ openId }: FeatureNeeds, { key, value, owner }: Entry<RoleRule>) {
   const { group, role, collection } = value;
-  return { id: ruleId(key), group, role, collection, owner, isInEffect: isForProvider(value, openId?.issuer) };
+  return {
+    id: ruleId(key),
+    group,
+    role,
+    collection,
+    owner,
+    isInEffect: isForProvider(value, openId?.issuer) && !lacksGroup({ value, owner }),
+  };
 }
 
 function describe({ group, role, collection }: ReturnType<typeof viewOf>): Omit<ChangeDetails, "action"> {

@@ -1,7 +1,7 @@
 /** The rules that give roles to the groups of the OpenID provider. Pure. */
 
 import type { Entry } from "../../../../archive/settings/settings.ts";
-import type { RoleRule } from "../../../../contract/settings/roles.ts";
+import { EVERY_ACCOUNT, lacksGroup, type RoleRule } from "../../../../contract/settings/roles.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../../web/ui/elements.ts";
 import {
@@ -53,7 +53,9 @@ export function rolesPage(page: RolesPage, language: Language): string {
 function listed({ key, value, owner, isInEffect }: ListedRule, formToken: string, language: Language): ListedEntry {
   const t = TEXTS[language];
   const { roles, wholeArchive, role: label } = TOKEN_TEXTS[language];
-  const title = value.group ?? t.everyone;
+  const isWithoutGroup = lacksGroup({ value, owner });
+  const isForAll = value.group === (owner === "user" ? undefined : EVERY_ACCOUNT);
+  const title = isForAll ? t.everyone : (value.group ?? t.noGroup);
   const options = Object.entries(roles).map(
     ([role, text]) =>
       html`<option value="${role}"${role === value.role ? html` selected` : undefined}>${text}</option>`,
@@ -65,7 +67,11 @@ ${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[lan
     facts: [
       [value.collection === undefined ? wholeArchive : naming(t.inCollection, value.collection), roles[value.role]],
     ],
-    problems: isInEffect ? [] : [html`${t.otherProvider(value.issuer ?? "")}`],
+    problems: isWithoutGroup
+      ? [html`${t.noGroupEffect}`]
+      : isInEffect
+        ? []
+        : [html`${t.otherProvider(value.issuer ?? "")}`],
     actions:
       ownerNote(owner, { file: "login.roles", operator: "spec.login.roles" }, language) ??
       entryActions("/roles/change", key, formToken, controls),
