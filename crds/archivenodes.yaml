@@ -2000,7 +2000,7 @@ spec:
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: set
-                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`, so an empty list trusts no proxy. A change restarts the pods. Absent: The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod."
+                      description: "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`, so an empty list trusts no proxy. A change restarts the pods. Absent: Only a proxy in the same pod. With a Service of type ClusterIP, rate limits also trust the nearest one, but reading rooms do not."
                       items:
                         type: string
                         maxLength: 64

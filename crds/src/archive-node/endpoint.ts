@@ -92,7 +92,8 @@ export const endpoint = object(
         {
           description:
             "Networks of all proxies between readers and the pods, including the pods of the Gateway or Ingress controller. Only these may forward a client's address in `X-Forwarded-For`, so an empty list trusts no proxy. A change restarts the pods.",
-          absent: "The nearest proxy with a Service of type ClusterIP, otherwise only one in the same pod.",
+          absent:
+            "Only a proxy in the same pod. With a Service of type ClusterIP, rate limits also trust the nearest one, but reading rooms do not.",
         },
         network,
         { maxItems: 64 },

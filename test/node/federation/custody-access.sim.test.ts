@@ -103,8 +103,8 @@ const copying = (names: string[]) => ({ copies: names, compares: names });
 const downloading = (names: string[]) => ({ downloads: names, lists: names, ...copying(names) });
 const IN_ROOM = { ...reading(own("private")), ...downloading(own("private")) };
 const READER = { ...reading(own("federation", "private")), ...downloading(own("federation", "private")) };
-const CONTRIBUTOR = { ...READER, ...downloading(own(...KINDS)) };
-const ADMINISTRATOR = { ...CONTRIBUTOR, manages: own(...KINDS) };
+const CONTRIBUTOR = { ...READER, ...downloading(own(...KINDS.filter((kind) => kind !== "withdrawn"))) };
+const ADMINISTRATOR = { ...READER, ...downloading(own(...KINDS)), manages: own(...KINDS) };
 const TRUSTED = { ...reading(own("federation")), ...downloading(own("federation")), asks: own("federation") };
 
 /** In addition to the rights of everyone. Only its owner gives any right in a mirror. */
@@ -272,7 +272,13 @@ async function revealedTo(caller: CallerName, [, request, secret]: Route): Promi
 }
 
 /** The callers that have the most rights of their kind. */
-const FIRST: readonly CallerName[] = ["reading room", "access token", "trusted-peer", "trusted-custodian"];
+const FIRST: readonly CallerName[] = [
+  "reading room",
+  "contributor",
+  "access token",
+  "trusted-peer",
+  "trusted-custodian",
+];
 
 for (const caller of Object.keys(RIGHTS) as CallerName[]) {
   test(`what ${caller} gets`, { timeout: DEADLINE_MS, ...(!FIRST.includes(caller) && { tags: "full" }) }, async () => {

@@ -1,6 +1,7 @@
 /** Which forwarded addresses open a reading room. */
 import { Agent, request } from "undici";
 import { expect, test } from "vitest";
+import { nodeClient } from "../../testkit/clients/node-client.ts";
 import { startWithConfig } from "../../testkit/nodes/reconfigured-node.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
 
@@ -61,6 +62,14 @@ test("listed proxies are skipped, and are never taken for readers", async () => 
 test("a proxy inside the room that the list omits does not open it to its clients", async () => {
   await using node = await startWithConfig({ collections, trustedProxies: [PROXY] }, { web: true });
   expect([await enters(node), await enters(node, READER), await enters(node, STRANGER)]).toEqual([false, false, false]);
+});
+
+test("the port for peers takes no address from a header, because a proxy in front of it cannot remove that", async () => {
+  const remote = [{ name: "room", access: "Private", networks: ["192.0.2.0/24"] }];
+  await using node = await startWithConfig({ collections: remote }, { web: true });
+  await using client = nodeClient(node.url, { ca: node.caPem });
+  const { status, text } = await client.call("/api/v1/collections", { headers: { "x-forwarded-for": READER } });
+  expect([status, text.includes('"room"')]).toEqual([200, false]);
 });
 
 test("an empty list trusts no proxy", async () => {

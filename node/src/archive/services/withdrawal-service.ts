@@ -67,7 +67,7 @@ export interface PageWithdrawalService
   /** The captures that the change would show. */
   previewGain(change: Opening, signal: AbortSignal): Promise<Gain>;
   /**
-   * Returns those of the files that contain withdrawn captures. Only token holders can download them, because the
+   * Returns those of the files that contain withdrawn captures. Only administrators and custodians get them, because the
    * captures are still in them.
    */
   restrictedOf(collection: string, hashes: readonly string[], signal: AbortSignal): Promise<ReadonlySet<string>>;

@@ -389,7 +389,7 @@ export const NodeConfigSchema = Type.Object({
     Type.Boolean({
       description:
         "Whether clients can reach the ports only through a proxy. Its `X-Forwarded-For` then identifies the " +
-        "client. `false`: that header counts only from this machine. `trustedProxies` overrides this field.",
+        "client for rate limits, but not for reading rooms. `false`: that header counts only from this machine. `trustedProxies` overrides this field.",
       "x-absent": "`true` if the file has `listen`, else `false`",
     }),
   ),
@@ -405,7 +405,7 @@ export const NodeConfigSchema = Type.Object({
           "Addresses or networks of all proxies between readers and the node, including the nearest one. Only these " +
           "may forward a client's address, so an empty list trusts no proxy. See " +
           "[Client addresses](network.md#client-addresses).",
-        "x-absent": "only the nearest proxy, as `behindProxy` says",
+        "x-absent": "a proxy on this machine, and for rate limits the nearest one, as `behindProxy` says",
       },
     ),
   ),

@@ -53,11 +53,17 @@ export function rulesInEffect(rules: readonly OwnedRule[], issuer: string | unde
     });
 }
 
+/** Every account is `null` for all owners, so that a declared rule overrides that of a user. One that grants nothing does not. */
+function groupKey(group: unknown, issuer: unknown): unknown {
+  if (issuer !== undefined) return group ?? null;
+  return group === EVERY_ACCOUNT ? null : (group ?? "");
+}
+
 /** The role is part of the key, so lowering one removes a rule. Restores and promotions keep removals. */
 export const ROLES: EntryKind<RoleRule> = {
   schema: RoleEntrySchema,
   editKind: "login-role",
-  keyOf: ({ group = null, role, collection = null }) => JSON.stringify([group, role, collection]),
+  keyOf: ({ group, issuer, role, collection = null }) => JSON.stringify([groupKey(group, issuer), role, collection]),
   mayRepeat: true,
   collectionOf: ({ collection }) => collection,
   // Ignoring a misspelt `collection` would grant the role everywhere.

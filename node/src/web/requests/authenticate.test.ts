@@ -6,10 +6,12 @@ const READER = "192.0.2.7";
 
 test("the address of a reader counts only where DNS rebinding is impossible", async () => {
   await using app = fastify({ trustProxy: (_address, hop) => hop === 0 });
+  app.decorate("proxies", { forwardedBy: "local-proxy" });
   const callerOf = createAuthentication({ holderOf: () => undefined, peerOf: () => undefined });
   app.get("/", async (request) => callerOf(request));
   const addressWith = async (headers: Readonly<Record<string, string>>) => {
-    const answer = await app.inject({ url: "/", remoteAddress: READER, headers });
+    const remoteAddress = "x-forwarded-for" in headers ? "127.0.0.1" : READER;
+    const answer = await app.inject({ url: "/", remoteAddress, headers });
     return answer.json<{ readonly address?: string }>().address;
   };
 

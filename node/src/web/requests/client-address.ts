@@ -33,7 +33,7 @@ function senderOf({ headers, server, socket }: FastifyRequest): ClientAddress & 
   const isTrusted =
     typeof isListed === "function"
       ? isListed
-      : (address: string, hop: number) => isForwarded && hop === 0 && LOOPBACK.test(address);
+      : (address: string, hop: number) => isListed !== undefined && isForwarded && hop === 0 && LOOPBACK.test(address);
   const chain = String(headers["x-forwarded-for"] ?? "")
     .split(",")
     .flatMap((entry) => entry.trim() || []);

@@ -15,8 +15,11 @@ import { requestSignal } from "./request-signal.ts";
 
 export interface Restrictions {
   readonly policyCopies: Pick<PolicyCopies, "withheldFrom">;
-  readonly access: Pick<AccessPolicy, "isUnrestricted">;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "of" | "withHiddenCaptures" | "withHiddenAttachments">;
+  readonly access: Pick<AccessPolicy, "isUnrestricted" | "isWritable">;
+  readonly withdrawnPages: Pick<
+    PageWithdrawalService,
+    "of" | "restrictedOf" | "withHiddenCaptures" | "withHiddenAttachments"
+  >;
 }
 
 /** @throws {AccessError} `CONTENT_RESTRICTED` */
@@ -89,8 +92,11 @@ async function withHiddenRecords(
   hashes: readonly string[],
   { access, withdrawnPages, signal }: Restrictions & { readonly signal: AbortSignal },
 ): Promise<ReadonlySet<string>> {
-  if (!access.isUnrestricted(caller, collection)) return withdrawnPages.withHiddenCaptures(collection, hashes, signal);
-  return missesAttachments(caller) ? withdrawnPages.withHiddenAttachments(collection, hashes, signal) : new Set();
+  if (access.isUnrestricted(caller, collection))
+    return missesAttachments(caller) ? withdrawnPages.withHiddenAttachments(collection, hashes, signal) : new Set();
+  // Contributors may have excluded and embargoed captures.
+  if (access.isWritable(caller, collection)) return withdrawnPages.restrictedOf(collection, hashes, signal);
+  return withdrawnPages.withHiddenCaptures(collection, hashes, signal);
 }
 
 interface FileGuards extends Pick<Permission, "callerOf">, Restrictions {

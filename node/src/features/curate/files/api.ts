@@ -106,7 +106,7 @@ export const warcRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options
       schema: {
         summary: "The file, byte for byte as received",
         description:
-          "Needs the token if the collection has an embargo or exclusions, or the file has withdrawn pages. " +
+          "Needs a contributor if the collection has an embargo or exclusions, and an administrator if the file has withdrawn pages. " +
           "Readers without the token get 16 files at a time per network, and 64 in total.",
         params: BlobParams,
         response: FileReplies,
@@ -141,8 +141,8 @@ const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => 
         description:
           "Its files as they were received, with an index, a list of pages, and the originals of its revisits from " +
           "other collections that the caller may read. `datapackage.json` says whether it is `complete`, and lists " +
-          "what is lacking, such as files that the volume has lost. Needs the token if the collection has an embargo, " +
-          "exclusions or files with withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
+          "what is lacking, such as files that the volume has lost. Needs a contributor if the collection has an embargo " +
+          "or exclusions, and an administrator if it has files with withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
           "the token, two per network and eight in total. With `site`, `from` or `to`, it has single records instead " +
           "of whole files: the selected captures that are not hidden, and the resources and originals that they need.",
         params: Params,

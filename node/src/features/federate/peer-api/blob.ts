@@ -199,7 +199,7 @@ async function refuseBlob(request: FastifyRequest, hash: string, caller: Caller,
     held.some(({ collection, blob }) => blob.fault === undefined && options.access.isPossibleHolder(caller, collection))
   ) {
     // Not `content-restricted`: after a 401, the peer would repeat the handshake.
-    throw new HttpProblem("role-too-low", "this file is restricted: downloading it needs the role contributor");
+    throw new HttpProblem("role-too-low", "this file is restricted: only custodians and the archive's staff get it");
   }
   throw new HttpProblem("blob-unknown", "no collection that you may copy holds this file");
 }

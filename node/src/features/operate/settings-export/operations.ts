@@ -70,7 +70,9 @@ const SHOW: { readonly [K in SettingKind]: Show<K> } = {
   },
   watches: asStored,
   roles: (value, { openId }) =>
-    isForProvider(value, openId?.issuer) ? { value: { ...value, group: value.group ?? EVERY_ACCOUNT } } : ineffective(),
+    isForProvider(value, openId?.issuer) && value.group !== EVERY_ACCOUNT
+      ? { value: { ...value, group: value.group ?? EVERY_ACCOUNT } }
+      : ineffective(),
   allowInBrowser: ineffective,
   relay: asStored,
   appearance: asStored,

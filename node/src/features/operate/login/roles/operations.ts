@@ -24,9 +24,20 @@ import type { FeatureNeeds } from "../needs.ts";
 const operation = operationsWith<FeatureNeeds>();
 
 const Id = Type.Object({ id: Type.String({ maxLength: 64, description: "Id of the rule" }) });
+const RULE = {
+  ...RoleRuleSchema.properties,
+  group: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 256,
+      description:
+        "Name, path or id of a group at the provider. A user's rule without it, and a declared one with `*`, mean every account",
+    }),
+  ),
+};
 const RuleSchema = Type.Object({
   ...Id.properties,
-  ...RoleRuleSchema.properties,
+  ...RULE,
   owner: OwnerSchema,
   isInEffect: Type.Boolean({
     description: "False if the rule was made for another provider, or is declared without a group",
@@ -51,7 +62,7 @@ export const LOGIN_ROLE_OPERATIONS = {
     summary: "Give a role to a group of the OpenID provider",
     description: "A rule that exists stays as it is. To change a role, add the new rule and then remove the old one.",
     input: Type.Object({
-      ...RoleRuleSchema.properties,
+      ...RULE,
       everyone: Type.Optional(
         Type.Boolean({ description: "Required instead of `group`, so that a forgotten group does not admit everyone" }),
       ),
@@ -59,16 +70,12 @@ export const LOGIN_ROLE_OPERATIONS = {
     output: Type.Object({ ...RuleSchema.properties, isNew: Type.Boolean({ description: "It did not exist before" }) }),
     run: async (needs, { group, role, collection, everyone = false }, { author }) => {
       const { settings, openId, collectionList } = needs;
-      if ((group !== undefined) === everyone) throw invalid("either enter a group, or choose every account");
+      if ((group !== undefined) === everyone || group === EVERY_ACCOUNT)
+        throw invalid("either enter a group, or choose every account");
       if (collection !== undefined && !collectionList.all().some(({ name }) => name === collection))
         throw invalid(`there is ${noCollection(collection)}`);
       if (openId === undefined) throw invalid("no OpenID provider is configured");
-      const rule: RoleRule = withoutUndefined({
-        group: group === EVERY_ACCOUNT ? undefined : group,
-        role,
-        collection,
-        issuer: openId.issuer,
-      });
+      const rule: RoleRule = withoutUndefined({ group, role, collection, issuer: openId.issuer });
       const key = entryKey("roles", rule);
       const before = settings.get("roles", key);
       if (before === undefined) checkNewEntry(settings, "roles", key);

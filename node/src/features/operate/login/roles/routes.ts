@@ -49,7 +49,7 @@ export const loginRolePageRoutes = onPrimary<FeatureNeeds>(async (app, options) 
   };
   const add = (request: FastifyRequest, { group, role, collection }: RoleRule, everyone: boolean) => {
     const rule = withoutUndefined({ group, role, collection });
-    const before = settings.get("roles", entryKey("roles", rule));
+    const before = settings.get("roles", entryKey("roles", { ...rule, issuer: openId?.issuer ?? "" }));
     if (before !== undefined && isForProvider(before.value, openId?.issuer))
       throw invalidField("roles", "", "it exists already");
     return call(options, request, "login-role-add", { ...rule, everyone });
