@@ -215,6 +215,7 @@ test("a list of tagged files that is cut says how many more there are", async ()
   const services = {
     tags: { having: () => tagged },
     withdrawnPages: { withHiddenCaptures: async () => new Set() },
+    policyCopies: { withheldFrom: async () => new Set() },
     blobs: { blob: async (_collection: string, hash: string) => ({ hash, filename: "tagged.warc" }) },
   };
   const { body } = await get("/search?q=tag:old", {}, { services });
