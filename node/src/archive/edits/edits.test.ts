@@ -114,6 +114,7 @@ test("values that an earlier version skipped are there after an upgrade, and fil
     // As the version before this table leaves it: it skips a line that it cannot read, and goes on behind it.
     using database = openForWriting(files.database, MIGRATIONS);
     const { length } = await readFile(files.journal);
+    database.exec("DROP INDEX blobs_by_source");
     database.exec(
       "ALTER TABLE blobs DROP COLUMN origin; DROP TABLE edits; DELETE FROM meta WHERE name = 'skipped_edits'",
     );
