@@ -268,7 +268,7 @@ test("a file withdrawn here is not copied again, and one that a peer withdrew is
   expect(await b.archive.services.blobs.blob("default", there.sha256, signal)).toMatchObject({ hash: there.sha256 });
 });
 
-test("a policy follows a collection that is created, opened wider, restricted again and removed", async () => {
+test("a policy follows a collection that is created too wide, restricted, declared wider again and removed", async () => {
   const rules = { name: "town", access: "Federation", ...UNRESTRICTED } satisfies CollectionConfig;
   const a = await holder([...PUBLIC, rules]);
   await storeFile(a.archive, "town", sample.bytes);
@@ -279,14 +279,16 @@ test("a policy follows a collection that is created, opened wider, restricted ag
   const { settings } = b.archive.services;
   const reported = () => b.sync.policies().policies[0];
   await expect.poll(reported, { timeout: DEADLINE_MS }).toMatchObject({ targets: [], missingCollections: ["town"] });
+  settings.declare("operator", { collections: [{ ...rules, access: "Public" }] });
+  await untilPolicyLine(b, missingFor("access-wider"));
+  expect(reported()?.missingCollections).toEqual([]);
   settings.declare("operator", { collections: [rules] });
   await untilPolicyLine(b, (one) => one.held === 1);
-  expect(reported()?.missingCollections).toEqual([]);
+  // The restricted copy now keeps the collection at its level.
   settings.declare("operator", { collections: [{ ...rules, access: "Public" }] });
   await storeFile(a.archive, "town", sampleFile({ name: "later", pages: 1 }).bytes);
-  await untilPolicyLine(b, missingFor("access-wider"));
-  settings.declare("operator", { collections: [rules] });
   await untilPolicyLine(b, (one) => one.held === 2);
+  expect(b.archive.services.collectionList.all().find(({ name }) => name === "town")?.access).toBe("Federation");
   settings.declare("operator", { collections: [] });
   await expect.poll(reported, { timeout: DEADLINE_MS }).toMatchObject({ targets: [], missingCollections: ["town"] });
 });
