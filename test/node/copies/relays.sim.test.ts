@@ -178,3 +178,16 @@ test("a relay that has overruled the level of a source does not make others hide
   await world.pass("30s");
   expect(await shown(C, pages.other)).toEqual([true]);
 });
+
+test("a partner keeps what the source has allowed it, although its public relay has to hide that", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Public");
+  await pair(A, C);
+  await declare(C, "Federation");
+  await copy(C, [B], { includeCopies: true });
+  await declare(A, "Federation");
+  await world.pass("15s");
+  await A.stop();
+  await copy(C, [B], { includeCopies: true });
+  expect([...(await shown(B, pages.other)), ...(await shown(C, pages.other))]).toEqual([false, true]);
+});

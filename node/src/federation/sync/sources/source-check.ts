@@ -262,5 +262,6 @@ function verdictOn({ word, isUntold, isClosed, ...verdict }: Heard, note: Note |
   // A relay does not say which pages. The source has.
   if (isUntold && verdict.isRelayed && !isClosed && note?.pages.length) return [];
   const isWhole = word === "withheld" || isUntold || (word !== undefined && isClosed);
-  return { ...verdict, ...(isWhole && { hidden: "whole" }), isComplete: word !== undefined };
+  const isByLevel = isClosed && word === "offered";
+  return { ...verdict, ...(isWhole && { hidden: "whole", isByLevel }), isComplete: word !== undefined };
 }

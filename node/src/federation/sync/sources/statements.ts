@@ -131,8 +131,9 @@ export class Statements {
     if (isMirror(state)) return this.#ofMirror(collection, state.rules, hashes, signal);
     if (source === undefined) return this.#ofOwn(caller, collection, hashes, signal);
     // Only the word of the source is passed on. This archive's own takedowns do not concern the copies of others.
-    const verdicts = relayed === undefined ? NOTHING : await files.heard(relayed, hashes, signal);
-    const access = relayed && restricts(relayed) ? "Federation" : "Public";
+    if (relayed === undefined) return NOTHING;
+    const { isNarrowed, ...verdicts } = await files.heard(relayed, hashes, signal);
+    const access = isNarrowed || restricts(relayed) ? "Federation" : "Public";
     return isAnyKnown(verdicts) ? { ...verdicts, access } : NOTHING;
   }
 

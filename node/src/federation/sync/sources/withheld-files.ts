@@ -137,7 +137,7 @@ export class WithheldFiles {
     name: SourceName,
     hashes: readonly string[],
     signal: AbortSignal,
-  ): Promise<Pick<WithheldResponse, "offered" | "partly" | "withheld">> {
+  ): Promise<Pick<WithheldResponse, "offered" | "partly" | "withheld"> & { readonly isNarrowed: boolean }> {
     const { edits, history } = this.#parts.archive;
     const files = [...(await history.states(name.collection, hashes, signal)).values()];
     const words = await Array.fromAsync(files, async (file) => {
@@ -146,7 +146,8 @@ export class WithheldFiles {
     });
     const byWord = Map.groupBy(words, ({ word }) => word);
     const listed = (word: ReturnType<typeof lastWord>) => (byWord.get(word) ?? []).map(({ hash }) => hash);
-    return { offered: listed("offered"), partly: listed("partly"), withheld: listed("withheld") };
+    const offered = [...listed("offered"), ...listed("narrowed")];
+    return { offered, partly: listed("partly"), withheld: listed("withheld"), isNarrowed: byWord.has("narrowed") };
   }
 
   async #moveToTrash(name: SourceName, notes: ReadonlyMap<string, Note>): Promise<void> {

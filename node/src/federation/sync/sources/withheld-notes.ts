@@ -14,6 +14,8 @@ export const WITHHELD_COPY = "withheld-copy";
 const NoteSchema = Type.Object({
   /** `hiding`: it is yet to be moved to the trash, or a user had moved it there. */
   whole: Type.Optional(Type.Enum(["hiding", "withheld", "lifted"])),
+  /** The source offers the file, at a level that this archive cannot keep. Other holders may be able to. */
+  isByLevel: Type.Optional(Type.Literal(true)),
   /** The ids of page withdrawals. */
   pages: Type.Array(Type.String()),
   liftedPages: Type.Array(Type.String()),
@@ -31,6 +33,7 @@ export interface Verdict {
   /** Whatever else was hidden may be shown again. */
   readonly isComplete: boolean;
   readonly isRelayed: boolean;
+  readonly isByLevel?: boolean;
 }
 
 export const isInTrash = ({ withdrawal, kept }: FileState): boolean =>
@@ -43,12 +46,16 @@ export function noteAfter({ isRelayed: wasRelayed, ...before }: Note, verdict: V
   return isRelayed && !isDeepStrictEqual(after, NO_NOTE) ? { ...after, isRelayed } : after;
 }
 
-function withVerdict(before: Note, { hidden, isComplete }: Verdict): Note {
-  if (hidden === "whole") return { ...before, whole: before.whole === "withheld" ? "withheld" : "hiding" };
+function withVerdict({ isByLevel: wasByLevel, ...before }: Note, { hidden, isComplete, isByLevel }: Verdict): Note {
+  if (hidden === "whole") {
+    const cause = isByLevel === true && (isComplete || wasByLevel) && { isByLevel };
+    return { ...before, whole: before.whole === "withheld" ? "withheld" : "hiding", ...cause };
+  }
   const pages = new Set([...hidden.map(withdrawalId), ...(isComplete ? [] : before.pages)]);
   const liftedPages = new Set([...before.liftedPages, ...before.pages]).difference(pages);
   const whole = before.whole !== undefined && isComplete ? "lifted" : before.whole;
-  return { ...(whole && { whole }), pages: [...pages], liftedPages: [...liftedPages] };
+  const cause = wasByLevel && !isComplete && pages.size === 0 && { isByLevel: wasByLevel };
+  return { ...(whole && { whole }), ...cause, pages: [...pages], liftedPages: [...liftedPages] };
 }
 
 /** Without the liftings that have nothing left to show. @param isHidden - whether a page is withdrawn for a source */
@@ -62,9 +69,12 @@ export function noteLeft(note: Note, file: FileState, isHidden: (page: string) =
 }
 
 /** What the source has last said about a file. The note of an erased one is gone. */
-export function lastWord(note: Note | undefined, file: FileState): "offered" | "partly" | "withheld" | "unknown" {
+export function lastWord(
+  note: Note | undefined,
+  file: FileState,
+): "offered" | "narrowed" | "partly" | "withheld" | "unknown" {
   if (note === undefined) return file.isHeld ? "offered" : file.withdrawal?.by === "owner" ? "withheld" : "unknown";
-  if (note.whole !== undefined && note.whole !== "lifted") return "withheld";
+  if (note.whole !== undefined && note.whole !== "lifted") return note.isByLevel ? "narrowed" : "withheld";
   return note.pages.length > 0 ? "partly" : "offered";
 }
 
