@@ -28,17 +28,16 @@ export function proxyTrust(forwardedBy: ForwardedBy): false | ((address: string,
 
 /** The nearest sender that is no trusted proxy. It has no address if such a proxy names no client. */
 function senderOf({ headers, server, socket }: FastifyRequest): ClientAddress & { readonly isProxy: boolean } {
-  const isListed = server.proxies?.forwardedBy;
+  const forwardedBy = server.proxies?.forwardedBy;
   const isForwarded = PROXY_HEADERS.some((name) => headers[name] !== undefined);
-  const isTrusted =
-    typeof isListed === "function"
-      ? isListed
-      : (address: string, hop: number) => isListed !== undefined && isForwarded && hop === 0 && LOOPBACK.test(address);
+  // Without a list, a sender on this machine is a proxy only if its request says so.
+  const withoutList = forwardedBy !== undefined && isForwarded ? "local-proxy" : undefined;
+  const isTrusted = proxyTrust(typeof forwardedBy === "function" ? forwardedBy : withoutList);
   const chain = String(headers["x-forwarded-for"] ?? "")
     .split(",")
     .flatMap((entry) => entry.trim() || []);
   const hops = [socket.remoteAddress ?? "", ...chain.toReversed()];
-  const at = hops.findIndex((address, hop) => !isTrusted(address, hop));
+  const at = hops.findIndex((address, hop) => isTrusted === false || !isTrusted(address, hop));
   return { address: hops[at], isProxy: at === 0 ? isForwarded : at > 0 && at < chain.length };
 }
 

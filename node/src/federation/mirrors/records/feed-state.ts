@@ -87,6 +87,10 @@ export class FeedState {
     if (this.isCurrent(file)) this.#count(file, 1);
   }
 
+  #latestOf(file: string) {
+    return this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+  }
+
   #count(file: string, sign: 1 | -1): void {
     this.#fileSum = sumWith(this.#fileSum, file, sign);
     this.#fileCount += sign;
@@ -103,18 +107,18 @@ export class FeedState {
 
   /** @returns `undefined` unless the file is withdrawn */
   causeOf(file: string): FeedCause | undefined {
-    const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+    const found = this.#latestOf(file);
     return found?.change.type === "file-withdrawal" && found.change.withdrawn ? causeOf(found.change) : undefined;
   }
 
   isWithheldBySource(file: string): boolean {
-    const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+    const found = this.#latestOf(file);
     return found?.change.type === "file-withdrawal" && found.change.cause === WITHHELD_BY_SOURCE;
   }
 
   /** Whether the latest change of the file is in one of the first blocks. */
   isChangedWithin(file: string, blocks: number): boolean {
-    const found = this.#latest.get(subjectOf({ type: "file-withdrawal", file, withdrawn: true }));
+    const found = this.#latestOf(file);
     return found !== undefined && found.position < blocks;
   }
 

@@ -54,6 +54,7 @@ function listed({ key, value, owner, isInEffect }: ListedRule, formToken: string
   const t = TEXTS[language];
   const { roles, wholeArchive, role: label } = TOKEN_TEXTS[language];
   const isWithoutGroup = lacksGroup({ value, owner });
+  const noEffect = isWithoutGroup ? t.noGroupEffect : t.otherProvider(value.issuer ?? "");
   const isForAll = value.group === (owner === "user" ? undefined : EVERY_ACCOUNT);
   const title = isForAll ? t.everyone : (value.group ?? t.noGroup);
   const options = Object.entries(roles).map(
@@ -67,11 +68,7 @@ ${entryButton("change", t.change, title)}${entryButton("remove", ENTRY_TEXTS[lan
     facts: [
       [value.collection === undefined ? wholeArchive : naming(t.inCollection, value.collection), roles[value.role]],
     ],
-    problems: isWithoutGroup
-      ? [html`${t.noGroupEffect}`]
-      : isInEffect
-        ? []
-        : [html`${t.otherProvider(value.issuer ?? "")}`],
+    problems: isInEffect && !isWithoutGroup ? [] : [html`${noEffect}`],
     actions:
       ownerNote(owner, { file: "login.roles", operator: "spec.login.roles" }, language) ??
       entryActions("/roles/change", key, formToken, controls),
