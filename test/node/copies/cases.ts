@@ -83,6 +83,19 @@ export function casesIn(federation: Federation): readonly Case[] {
     .filter((one) => isDistinct(federation, one));
 }
 
+/**
+ * Divides the cases into rounds. The first has every combination of levels and restriction, and the further ones repeat these
+ * with C's other policies.
+ */
+export function roundsIn(federation: Federation): readonly (readonly Case[])[] {
+  const groups = Map.groupBy(casesIn(federation), ({ policy: _policy, ...rest }) => JSON.stringify(rest));
+  // The offset gives each restriction all policies in each round.
+  const rotated = [...groups.values()].map((cases, index) =>
+    cases.map((_one, round) => cases[(round + index + FEDERATIONS.indexOf(federation)) % cases.length]),
+  );
+  return POLICIES.map((_policy, round) => rotated.flatMap((cases) => cases[round] ?? []));
+}
+
 /** The same seed gives the same cases. It prefers restrictions after the copy, because they have more effects. */
 export function drawn(federation: Federation, count: number, seed: number): readonly Case[] {
   const random = randomFrom(seed + FEDERATIONS.indexOf(federation));
