@@ -75,6 +75,32 @@ test("a source that becomes public opens its copies only with consent", async ()
   expect(await isPublic(B, pages.other)).toBe(true);
 });
 
+test("a file that arrives after its source has become public is offered as public before the consent", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Federation");
+  await declare(A, "Public");
+  await A.upload(collection, files.late);
+  await copy(B, [A]);
+  await copy(C, [B], { includeCopies: true });
+  expect(await shown(C, pages.other, pages.late)).toEqual([false, true]);
+
+  await declare(A, "Federation");
+  await world.pass("15s");
+  expect(await shown(C, pages.late)).toEqual([false]);
+});
+
+test("a holder with a mirror keeps its copies, so that takedowns reach the mirror", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { A, B, C } = await chain(cleanUp, "Public");
+  await C.place.ask("mirror-add", { name: "mirrored", peer: B.id, collection });
+  await C.until("the mirror", () => C.stores(files.other));
+  await expect(B.place.ask("free", other)).rejects.toThrow("learn of its takedowns only while it is here");
+
+  await A.place.ask("withdraw", other);
+  await world.pass("30s");
+  expect(await C.shows("mirrored", pages.other.url)).toBe(false);
+});
+
 test("a file that the holder also uploads is its own", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { A, B, C } = await chain(cleanUp, "Public");

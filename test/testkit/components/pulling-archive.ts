@@ -180,6 +180,7 @@ async function onFolder(options: PullerOptions, held: Awaited<ReturnType<typeof 
     metrics: createSyncMetrics(registry),
     logger,
     evidence: options.evidence ?? noEvidence,
+    hasMirrors: () => false,
     fromBucket: async () => false,
     ...(checksEveryMs !== undefined && { repairAgainMs: checksEveryMs }),
     ...(options.auditPace && { auditPace: options.auditPace }),

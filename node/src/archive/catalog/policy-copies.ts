@@ -34,6 +34,8 @@ const OF_SOURCE = `SELECT sequence, hash, origin ->> 'peer' AS peer FROM blobs I
 const SOURCE_OR_NULL = `iif(${IS_COPY} AND ${IS_NOT_OWN}, ${SOURCE}, NULL)`;
 const SOURCES = `SELECT hash, ${SOURCE_OR_NULL} AS source FROM json_each(:hashes) asked
   CROSS JOIN blobs ON ${IN_COLLECTION} AND hash = asked.value`;
+const OFFERED_AS_PUBLIC = `SELECT hash FROM json_each(:hashes) asked
+  CROSS JOIN blobs ON ${IN_COLLECTION} AND hash = asked.value WHERE origin ->> 'offeredAs' = 'Public'`;
 const CAPTURES = `SELECT t.urlkey, t.timestamp, t.url, t.method, ${PAGES_COLUMN} FROM blobs b
   CROSS JOIN captures t NOT INDEXED ON t.id BETWEEN b.first_id AND b.last_id WHERE b.${IN_COLLECTION} AND b.hash = :hash`;
 const OF_OTHERS = `SELECT 1 FROM captures t INDEXED BY captures_by_key CROSS JOIN blobs ON sequence = t.blob
@@ -76,6 +78,10 @@ export type PolicyCopyReads = {
   readonly sourcesOf: (
     input: InCollection & { readonly hashes: readonly string[] },
   ) => ReadonlyMap<string, string | undefined>;
+  readonly offeredAsPublic: (input: {
+    readonly collection: string;
+    readonly hashes: readonly string[];
+  }) => ReadonlySet<string>;
   /**
    * For each of a source's files that has captures in the ranges: the withdrawals of single captures that hide these and no
    * capture of another origin, or `whole` if there are no such withdrawals.
@@ -106,6 +112,10 @@ export function policyCopyReads(database: DatabaseSync): PolicyCopyReads {
         hashes: JSON.stringify(hashes),
       });
       return new Map(rows.map(({ hash, source }) => [String(hash), textOf(source)]));
+    },
+    offeredAsPublic: ({ collection, hashes }) => {
+      const rows = prepared(database, OFFERED_AS_PUBLIC).all({ collection, hashes: JSON.stringify(hashes) });
+      return new Set(rows.map(({ hash }) => String(hash)));
     },
     pagesToHide: (input) => {
       const scope = scopeHiding(input.captures);

@@ -68,6 +68,28 @@ export class PolicyCopies {
     return this.sources.get(name) ?? { ...NO_TERMS, isRestricted: access !== "Public", isAssumed: true, isShown: true };
   }
 
+  /**
+   * The restricted copies among the files, by their source. Those of a source that has become public stay restricted until
+   * the holder consents, unless they have arrived as public ones.
+   */
+  async restricted(
+    collection: string,
+    hashes: readonly string[],
+    signal: AbortSignal,
+  ): Promise<ReadonlyMap<string, readonly string[]>> {
+    const restricted = new Map<string, readonly string[]>();
+    for (const [source, files] of Map.groupBy(await this.sourcesOf({ collection, hashes }, signal), ([, id]) => id)) {
+      if (source === undefined) continue;
+      const terms = this.termsOf({ collection, source });
+      if (!restricts(terms)) continue;
+      const copies = files.map(([hash]) => hash);
+      const open =
+        terms.isOpening && (await this.#parts.index.read("offeredAsPublic", { collection, hashes: copies }, signal));
+      restricted.set(source, open ? copies.filter((hash) => !open.has(hash)) : copies);
+    }
+    return restricted;
+  }
+
   /** Returns those of the files that are restricted copies which their sources do not allow for the caller. */
   async withheldFrom(
     caller: Caller,
@@ -79,16 +101,11 @@ export class PolicyCopies {
     const entry = collectionList.all().find(({ name }) => name === collection);
     // A mirror has its owner's rules, and a public collection shows no restricted copies.
     if (caller.kind !== "peer" || entry?.mirror !== undefined || entry?.access === "Public") return new Set();
-    const bySource = Map.groupBy(await this.sourcesOf({ collection, hashes }, signal), ([, source]) => source);
-    const isAllowed = (source: string): boolean => {
-      const terms = this.termsOf({ collection, source });
-      const partners = caller.forgetsSource ? [] : terms.partners;
-      return !restricts(terms) || allowedBy({ source, partners }, edits.presentId).has(caller.nodeId);
-    };
-    const withheld = [...bySource].flatMap(([source, files]) =>
-      source === undefined || isAllowed(source) ? [] : files,
-    );
-    return new Set(withheld.map(([hash]) => hash));
+    const withheld = [...(await this.restricted(collection, hashes, signal))].flatMap(([source, files]) => {
+      const partners = caller.forgetsSource ? [] : this.termsOf({ collection, source }).partners;
+      return allowedBy({ source, partners }, edits.presentId).has(caller.nodeId) ? [] : files;
+    });
+    return new Set(withheld);
   }
 
   /** Notes that this archive has collected the files itself. @throws {StorageError} */

@@ -95,6 +95,7 @@ export interface SyncParts extends FederationSource {
   readonly trust: SourceTrust;
   /** Not called before the start. */
   readonly evidence: () => CopyEvidence;
+  readonly hasMirrors: (collection: string) => boolean;
   readonly metrics: SyncMetrics;
   readonly fromBucket: RepairSources["fromBucket"];
   /** Replaces `REPAIR_AGAIN_MS`. */

@@ -9,6 +9,7 @@ const TEXTS = [
   "source",
   "peer",
   "collectedBy",
+  "offeredAs",
   "archive",
   "original",
   "restoredFrom",

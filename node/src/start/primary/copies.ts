@@ -71,6 +71,7 @@ export function addCopies(node: WithGroups) {
       onChange: peers.onTrustChange,
     },
     evidence: (): CopyEvidence => copyMap.evidence,
+    hasMirrors: (name): boolean => publishing.holders.known(name).length > 0,
     onSettingsChange: (listener) => {
       peers.successions.onChange(listener);
       services.settings.onChange("collections", listener);

@@ -16,6 +16,7 @@ export const FileOriginSchema = Type.Object(
     collectedBy: optionalText(
       "Of a policy's copy: the node id of the archive that first had it, unless that is `peer`",
     ),
+    offeredAs: optionalText("Of a policy's copy: `Public`, or `Federation` if it arrived as a restricted one"),
     archive: optionalText("The name of the archive from which its captures were copied over Memento or CDX"),
     original: optionalText("Of an index file: the hash of the file whose captures and texts it has"),
     restoredFrom: optionalText(

@@ -37,7 +37,7 @@ export interface CopyKeepingParts {
     readonly stored: Pick<StoredFiles, "check" | "sourceOf">;
     readonly withdrawals: Pick<WithdrawalService, "withdraw">;
     readonly history: Pick<FileHistory, "states" | "readmit">;
-    readonly policyCopies: Pick<ArchiveServices["policyCopies"], "own">;
+    readonly policyCopies: Pick<ArchiveServices["policyCopies"], "own" | "sourcesOf">;
     readonly edits: Pick<ArchiveServices["edits"], "get" | "list" | "write">;
   };
   readonly store: Pick<WantedStore, "call" | "exists">;
@@ -58,6 +58,8 @@ export interface CopyKeepingParts {
   readonly mayAudit: (peer: string, collection: string) => boolean;
   /** Node ids of the owner and the other holders; `undefined` if the collection is not a mirror. */
   readonly sourcesOf: (collection: string) => readonly string[] | undefined;
+  /** Whether other archives mirror a collection of this one. */
+  readonly hasMirrors: (collection: string) => boolean;
   /** How many other nodes must hold a file of the collection before this node may free its copy. */
   readonly minCopiesOf: (collection: string) => number;
   readonly audited: (outcome: AuditOutcome) => void;
@@ -182,6 +184,10 @@ export class CopyKeeping {
     if (held === undefined) return undefined;
     const source = await archive.stored.sourceOf(hash);
     if (source !== undefined) throw new CopyError("IN_PLACE", { hash, source });
+    if (this.#parts.hasMirrors(collection)) {
+      const copies = await archive.policyCopies.sourcesOf({ collection, hashes: [hash] }, signal);
+      if (copies.get(hash) !== undefined) throw new CopyError("HAS_SOURCE", { hash });
+    }
     const sources = this.#parts.sourcesOf(collection);
     if (sources && (await store.call("originalsAmong", { collection, hashes: [hash] })).length > 0) {
       throw new CopyError("HAS_ORIGINALS", { hash });

@@ -67,6 +67,7 @@ async function node({ minCopies = 2, withdraw = async (): Promise<unknown> => un
   const parts = {
     config: { dataDir: dir.path },
     evidence: noEvidence,
+    hasMirrors: () => false,
     mirrorOf: () => undefined,
     collections: () => [{ name: "default" }, { name: "diary" }],
     archive,

@@ -21,7 +21,8 @@ import { CopyPlacement, type CopySites } from "./copy-placement.ts";
 import type { Custody } from "./restricted-files.ts";
 import { markExcessCopies, SpareCopies } from "./spare-copies.ts";
 
-export interface CopiesParts extends Pick<CopyKeepingParts, "calls" | "signer" | "serviceKeyOf" | "evidence"> {
+export interface CopiesParts
+  extends Pick<CopyKeepingParts, "calls" | "signer" | "serviceKeyOf" | "evidence" | "hasMirrors"> {
   readonly archive: CopyKeepingParts["archive"] & { readonly withdrawnPages: Pick<PageWithdrawalService, "of"> };
   readonly presentId?: (nodeId: string) => string;
   readonly config: NodeConfig;

@@ -16,9 +16,12 @@ export const CopyError = errorKind("CopyError", {
     `${details.needed} trusted peers have to keep ${details.hash} before this copy is freed, and ${details.found} do${details.reasons.length === 0 ? "" : ` (${details.reasons.join("; ")})`}: let them copy it first`,
   /** The file was ingested here while the peers were being asked. */
   SENT_HERE: ({ hash }: { hash: string }) => `${hash} was ingested by this archive, so policies do not remove it`,
-  /** Revisit records of a mirror need the file. */
+  /** Only a holder hears of the source's takedowns. */
+  HAS_SOURCE: ({ hash }: { hash: string }) =>
+    `${hash} is a copy of another archive's file, and the mirrors of this collection learn of its takedowns only while it is here`,
   IN_PLACE: ({ hash, source }: { hash: string; source: string }) =>
     `${hash} stays in place at source ${source}, so freeing it would gain no space`,
+  /** Revisit records of a mirror need the file. */
   HAS_ORIGINALS: ({ hash }: { hash: string }) =>
     `revisit records in other files of this mirror refer to ${hash}, so it is kept`,
   /** Another operation is already freeing the file. */

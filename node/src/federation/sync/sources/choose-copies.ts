@@ -68,7 +68,7 @@ export class CopyChooser {
 
   #choice(planned: PlannedTarget, named: Named): CopyChoice {
     const { policy, peer, collection } = planned;
-    const { presentId, ownIds, blocked, sources, accessOf } = this.#parts;
+    const { presentId, ownIds, blocked, accessOf } = this.#parts;
     const { node_id: stated = peer, access } = named;
     const nodeId = presentId(stated);
     if (blocked().includes(nodeId)) return "not-selected";
@@ -78,12 +78,17 @@ export class CopyChooser {
     const isOpen = policy.includeCopies === true && !isRestricted;
     if (!isOpen && !this.#isSelected(planned, named)) return "not-selected";
     if (isRestricted && accessOf(collection) === "Public") return "withheld";
+    return this.#taken(planned, named, nodeId, isRestricted);
+  }
+
+  #taken({ peer, collection }: PlannedTarget, named: Named, nodeId: string, isRestricted: boolean): Taken {
     // All files of a source stay under the id that it had first.
-    const source = sources.find(collection, nodeId)?.source ?? nodeId;
+    const source = this.#parts.sources.find(collection, nodeId)?.source ?? nodeId;
     const remote = named.collection === collection ? undefined : named.collection;
+    const offeredAs = isRestricted ? "Federation" : "Public";
     return {
-      origin: { kind: "peer", peer, via: "policy", ...(source !== peer && { collectedBy: source }) },
-      arrival: { collection, source, peer, isRestricted, isAssumed: access === undefined, remote },
+      origin: { kind: "peer", peer, via: "policy", offeredAs, ...(source !== peer && { collectedBy: source }) },
+      arrival: { collection, source, peer, isRestricted, isAssumed: named.access === undefined, remote },
     };
   }
 

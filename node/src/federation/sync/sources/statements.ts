@@ -64,6 +64,9 @@ const NOTHING: Verdicts = { offered: [], partly: [], withheld: [] };
 const isAnyKnown = ({ offered, partly, withheld }: Verdicts): boolean =>
   offered.length + partly.length + withheld.length > 0;
 
+/** A holder passes on that a source has become public, also before it has consented to that. */
+const isStillRestricted = (source: CopySource): boolean => restricts(source) && source.isOpening !== true;
+
 export class Statements {
   readonly #parts: StatementParts;
   readonly #pageDigests = new WeakMap<object, string>();
@@ -82,22 +85,21 @@ export class Statements {
     const { policyCopies, edits } = this.#parts.archive;
     const withheld = await policyCopies.withheldFrom(caller, collection, hashes, signal);
     const held = [...(await policyCopies.sourcesOf({ collection, hashes }, signal))];
-    const bySource = Map.groupBy(
-      held.filter(([file]) => !withheld.has(file)),
-      ([, source]) => (mirror === undefined ? source : undefined),
-    );
-    const describe = (source: string | undefined): Omit<SourcesResponse["sources"][number], "hashes"> => {
+    const restricted = new Set([...(await policyCopies.restricted(collection, hashes, signal)).values()].flat());
+    const describe = ([file, source]: (typeof held)[number]): Omit<SourcesResponse["sources"][number], "hashes"> => {
       if (mirror !== undefined) return { node_id: mirror.owner, collection: mirror.collection, mirrored: true, access };
       if (source === undefined) return { access };
-      const terms = policyCopies.termsOf({ collection, source });
-      const level = restricts(terms) ? "Federation" : "Public";
-      return { node_id: edits.presentId(source), ...(terms.remote && { collection: terms.remote }), access: level };
+      const { remote } = policyCopies.termsOf({ collection, source });
+      const level = restricted.has(file) ? "Federation" : "Public";
+      return { node_id: edits.presentId(source), ...(remote && { collection: remote }), access: level };
     };
-    const sources = Array.from(bySource, ([source, files]) => ({
-      ...describe(source),
-      hashes: files.map(([file]) => file),
-    }));
-    return { sources, withheld: [...withheld] };
+    const groups = new Map<string, SourcesResponse["sources"][number]>();
+    for (const one of held.filter(([file]) => !withheld.has(file))) {
+      const [file, source] = one;
+      const key = mirror === undefined ? `${source} ${restricted.has(file)}` : "";
+      groups.getOrInsertComputed(key, () => ({ ...describe(one), hashes: [] })).hashes.push(file);
+    }
+    return { sources: [...groups.values()], withheld: [...withheld] };
   }
 
   /** Whether the collection is closed only until this archive knows its rules. Holders must not hide their copies for that. */
@@ -133,7 +135,7 @@ export class Statements {
     // Only the word of the source is passed on. This archive's own takedowns do not concern the copies of others.
     if (relayed === undefined) return NOTHING;
     const { isNarrowed, ...verdicts } = await files.heard(relayed, hashes, signal);
-    const access = isNarrowed || restricts(relayed) ? "Federation" : "Public";
+    const access = isNarrowed || isStillRestricted(relayed) ? "Federation" : "Public";
     return isAnyKnown(verdicts) ? { ...verdicts, access } : NOTHING;
   }
 
@@ -146,7 +148,7 @@ export class Statements {
       hash("sha256", pages.map(({ id }) => id).join()),
     );
     const ages = entry !== undefined && hidesCaptures({ ...entry, exclude: [] }) && this.#hour;
-    const heard = relayed && [restricts(relayed), this.#parts.files.versionOf(collection)];
+    const heard = relayed && [isStillRestricted(relayed), this.#parts.files.versionOf(collection)];
     const last = await withdrawals.lastIn(collection, signal);
     return this.#opaque([
       collection,
