@@ -70,7 +70,7 @@ async function requests(count: number): Promise<ReadonlyMap<string, number>> {
     "withdraw a page": (at: number) =>
       archive.send("POST", `${base}/withdrawn-pages`, { address: `http://a${at}.example/1`, reason: "bench" }),
     "trash a file of 50 pages": (at: number) => archive.send("DELETE", `${base}/warcs/${hashes[at]}?trash=true`),
-    "erase it": (at: number) => archive.send("DELETE", `${base}/warcs/${hashes[at]}`),
+    "erase it": (at: number) => archive.send("DELETE", `${base}/warcs/${hashes[at]}?erase=true`),
   };
   const times = new Map<string, number>();
   for (const [name, step] of Object.entries(steps)) {

@@ -61,7 +61,7 @@ test("a curator works with a token and the chart's role, without Secrets and pod
   await expect.poll(() => asCurator("collection", "library", "list"), POLL).toContain("manuals");
   expect(await asCurator("upload", "library", path)).toBe(`${path}: stored, 1 captures, in manuals`);
   expect(await asCurator("cite", "library", minutes.urls[0] ?? "")).toContain(`http://library.${NAMESPACE}.svc:8080/`);
-  await asCurator("withdraw", "library", minutes.sha256, "--collection", "manuals");
+  await asCurator("withdraw", "library", minutes.sha256, "--erase", "--collection", "manuals");
   expect(await asCurator("audit", "library")).toMatch(/ada.* withdraw /);
   await expect(asCurator("verify", "library")).rejects.toThrow("you lack the permission pods/exec");
   await expect(archive("peer", "library", "list", "--kubeconfig", kubeconfig)).rejects.toThrow("set ARCHIVE_TOKEN");

@@ -51,7 +51,7 @@ test("pywb gets the files of an older backup, except those that were hidden befo
   await command("backup");
   const [name = ""] = await readdir(join(folder, "backups", archive.id));
   const readme = join("backups", archive.id, name, "README.txt");
-  await archive.place.ask("withdraw", { collection: "news", hash: erased.sha256 });
+  await archive.place.ask("withdraw", { collection: "news", hash: erased.sha256, erase: true });
   await command("backup");
   await command("backup", "drill");
   await archive.place.ask("withdraw-page", { collection: "news", address: page.urls[0]!, reason: "court order" });

@@ -151,6 +151,7 @@ describe.skipIf(givenCluster())("files in a bucket", () => {
             "archive-node",
             "withdraw",
             ...takenDown,
+            "--erase",
             "--collection",
             "default",
             ...DATA,

@@ -179,7 +179,7 @@ test.for(["new", "running"])("the restore of an older backup into a %s archive o
   expect(await owner.place.ask("tag-show", { collection, file: onlyEve.sha256 })).toEqual({ tags: ["gift"] });
 
   // The oldest backup has these captures only in the first original.
-  await owner.place.ask("withdraw", { collection, hash: onlyEve.sha256, reason: "another order" });
+  await owner.place.ask("withdraw", { collection, hash: onlyEve.sha256, reason: "another order", erase: true });
   for (const id of into === "new" ? [erasure.id, onlyEve.sha256] : [onlyEve.sha256])
     expect((await owner.place.ask("takedown-record", { collection, id })).backups.names).toContain(first);
 });

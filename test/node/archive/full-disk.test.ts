@@ -72,13 +72,13 @@ test.each(["bytes", "inodes"] as const)(
     const peer = await nodeIdIn(join(elsewhere, "peer"));
     await first.node.stop();
 
-    await whileFull(() => command(dataDir, "withdraw", hashIn("offline"), "--collection", "offline"));
+    await whileFull(() => command(dataDir, "withdraw", hashIn("offline"), "--erase", "--collection", "offline"));
     const { node, archive, isShown } = await whileFull(start);
     const person = await whileFull(() => logIn(node));
     const forms = [
       ["/collection", { name: "closed", access: "Private", do: "save" }],
       ["/collection", { name: "excluding", access: "Public", exclude: urlIn("excluding"), do: "save" }],
-      ["/collection/delete", { name: "deleted", confirm: "deleted" }],
+      ["/collection/delete", { name: "deleted", confirm: "deleted", trash: "false" }],
     ] as const;
     for (const [path, fields] of forms)
       expect(await whileFull(() => person.send("/collection", path, fields)), fields.name).toBe(303);

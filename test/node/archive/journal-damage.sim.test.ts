@@ -221,7 +221,7 @@ test("a rebuild keeps the withdrawals of files that only a journal's lost end ha
   const [erased, trashed] = [sampleFile({ name: "erased", pages: 1 }), sampleFile({ name: "trashed", pages: 1 })];
   const { length } = await journalIn(archive.place);
   await archive.upload("default", erased, trashed);
-  await command("withdraw", erased.sha256);
+  await command("withdraw", erased.sha256, "--erase");
   await command("withdraw", trashed.sha256, "--trash");
   await archive.restart(async () => {
     await truncate(dataFiles(archive.place.dataDir).journal, length);

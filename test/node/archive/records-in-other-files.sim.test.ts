@@ -171,7 +171,7 @@ test.for([
 ] as const)("an erasure names the files whose records it cannot attribute%s", async ([, isRebuilt]) => {
   await using stack = new AsyncDisposableStack();
   const owner = await start(stack, pages, meta);
-  await owner.place.command("withdraw", sha256Of(pages), "--collection", collection);
+  await owner.place.command("withdraw", sha256Of(pages), "--erase", "--collection", collection);
   if (isRebuilt) await rebuild(owner);
   const status = await untilErasure(owner, await erase(owner, ANN, { collection }), "incomplete", "unattributed");
   expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);

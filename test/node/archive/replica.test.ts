@@ -127,7 +127,7 @@ test("a replica forwards commands, and the primary accepts them from members onl
   const run = (...args: readonly string[]) => runCommandInProcess(...args, "--data", members.replica.dataDir);
   expect(await run("token", "create", "robot", "--role", "reader")).toMatchObject({ exitCode: 0 });
   expect((await runCommandInProcess("token", "list", "--data", members.primary.dataDir)).stdout).toContain("robot");
-  expect(await run("withdraw", file.sha256)).toMatchObject({ exitCode: 0 });
+  expect(await run("withdraw", file.sha256, "--erase")).toMatchObject({ exitCode: 0 });
   expect(await primary.state(file.sha256)).toBeUndefined();
   expect(await run("token", "revoke", "none")).toMatchObject({
     exitCode: 1,
@@ -163,7 +163,7 @@ test("a replica forwards commands, and the primary accepts them from members onl
   // The folder remains that of a replica.
   expect(await run("rebuild")).toMatchObject({ exitCode: 0 });
   for (const args of [
-    ["withdraw", file.sha256],
+    ["withdraw", file.sha256, "--erase"],
     ["peer", "block", file.sha256],
     ["crawl", url],
   ]) {

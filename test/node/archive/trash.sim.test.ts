@@ -156,6 +156,8 @@ test(
     expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(204);
     expect(await listed(library.api)).toEqual(["papers", third.sha256]);
     expect((await library.api.send("DELETE", path)).status).toBe(204);
+    expect(await listed(library.api)).toEqual(["papers", third.sha256]);
+    expect((await library.api.send("DELETE", `${path}?erase=true`)).status).toBe(204);
     await library.until("the erasure", async () => !((await library.stores(first)) || (await library.stores(third))));
     expect((await library.api.send("DELETE", `${path}?trash=true`)).status).toBe(409);
     expect((await library.api.send("POST", "/api/v1/trash/papers/restore")).status).toBe(404);
@@ -259,7 +261,7 @@ test("a peer's requests reach the files and pages of collections and files in th
     (await partner.place.ask("peer-list", {})).some(({ state }) => state === "alive"),
   );
   const asking = { collection: "default", reason: "privacy", askPeers: true };
-  await partner.place.ask("withdraw", { ...asking, hash: first.sha256 });
+  await partner.place.ask("withdraw", { ...asking, hash: first.sha256, erase: true });
   for (const { urls } of [second, third])
     await partner.place.ask("withdraw-page", { ...asking, address: urls[0] ?? "" });
   const requests = () => place.ask("withdrawal-request-list", {});
@@ -589,7 +591,7 @@ test(
     const curator = node.archive.withToken(await sendNodeCommand(node.dataDir, "token-create", grant));
     const notes = async (api: NodeArchive, operation: string) => {
       const input = { collection: "news", hash: first.sha256 };
-      const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, input);
+      const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, { ...input, ...(operation === "withdraw" && { erase: true }) });
       return (json as { result: { notes: unknown[] } }).result.notes;
     };
     expect.soft(await notes(curator, "withdraw")).toContainEqual({ code: "bytes-remain", subject: "own" });

@@ -260,7 +260,7 @@ test("a trial is hidden while its parent is in the trash, and is erased with it"
   await owner.place.ask("trash-restore-collection", { collection });
   expect(await owner.shows(id, page)).toBe(true);
 
-  await owner.place.ask("collection-remove", { name: PARENT });
+  await owner.place.ask("collection-remove", { name: PARENT, erase: true });
   await world.pass("20s");
   expect(filesWithWord([owner.place.dataDir], first.word)).toEqual([]);
 });

@@ -64,7 +64,7 @@ test("the files of a private collection stay closed when it is no longer declare
         redirect: "manual",
       });
     await post("/collection", { name: "staff", access: "Public" });
-    expect(await (await post("/collection/delete", { name: "staff", confirm: "staff" })).text()).toContain(
+    expect(await (await post("/collection/delete", { name: "staff", confirm: "staff", trash: "false" })).text()).toContain(
       "part of the configuration",
     );
     expect(await publicCollections(node)).toEqual([]);

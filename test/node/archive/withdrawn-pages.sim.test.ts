@@ -192,9 +192,9 @@ test(
       /The collection news still has it/,
     );
     const file = `${node.webUrl}/api/v1/collections/default/warcs/${hash}`;
-    const removed = await fetch(file, { method: "DELETE", headers: { authorization } });
+    const removed = await fetch(`${file}?erase=true`, { method: "DELETE", headers: { authorization } });
     expect(removed.headers.get("archive-still-in")).toBe("news, trimmed");
-    expect(await named("withdraw", hash, "--collection", "news")).toEqual(["staff", "trimmed"]);
+    expect(await named("withdraw", hash, "--erase", "--collection", "news")).toEqual(["staff", "trimmed"]);
   },
   DEADLINE_MS,
 );

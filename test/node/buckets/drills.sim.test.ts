@@ -48,7 +48,7 @@ test("a drill runs monthly, changes nothing, and says what it has sampled", asyn
   await world.pass("2s");
   await command("backup");
   await archive.place.ask("withdraw-page", { collection: "default", address: fern.urls[0]!, reason: "court order" });
-  await archive.place.ask("withdraw", { collection: "default", hash: erased.sha256 });
+  await archive.place.ask("withdraw", { collection: "default", hash: erased.sha256, erase: true });
   await world.pass("20s");
   const before = await objects();
   await world.skip("1h");
@@ -154,7 +154,7 @@ test("damage and repairs are in the audit log and the signed report, and an eras
   await command("verify");
   await archive.restart();
   await archive.api.upload(fern.bytes);
-  await archive.place.ask("withdraw", { collection: "diaries", hash: moss.sha256 });
+  await archive.place.ask("withdraw", { collection: "diaries", hash: moss.sha256, erase: true });
   await world.pass("20s");
   const { changes } = await archive.place.ask("audit-list", {});
   const noted = changes.filter(({ action }) => action.startsWith("file-"));

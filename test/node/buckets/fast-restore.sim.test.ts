@@ -85,7 +85,7 @@ test("replay works before the text index is there, whose download survives a res
   expect(await problems()).toContain("text-restoring");
   for (const path of ["/", "/manage"]) expect((await (await archive.user()).get(path)).status).toBe(200);
   await archive.restart();
-  await place.ask("withdraw", { collection: "default", hash: moss.sha256 });
+  await place.ask("withdraw", { collection: "default", hash: moss.sha256, erase: true });
   release();
   await world.pass("10s");
   expect(proxy.bytes(fern.sha256)).toBeLessThan(fern.bytes.length);
@@ -99,7 +99,7 @@ test("a snapshot that is newer than the backup adds nothing, and later files can
   const { archive, place, proxy, lose, expectShown, unknown, problems, ...steps } = await backedUp(stack);
   await steps.upload(late, secret);
   await steps.hidePage(late);
-  for (const { sha256: hash } of [secret, moss]) await place.ask("withdraw", { collection: "default", hash });
+  for (const { sha256: hash } of [secret, moss]) await place.ask("withdraw", { collection: "default", hash, erase: true });
   const key = `warcs/${archive.id}/${secret.sha256}`;
   await lose({ meanwhile: () => steps.put(key, secret.bytes) });
   expect(await unknown()).toEqual([late.sha256]);
@@ -198,7 +198,7 @@ test("a takedown deletes the snapshot also after backups were switched off", asy
   await using stack = new AsyncDisposableStack();
   const { archive, place, keys } = await backedUp(stack);
   await archive.restart(() => archive.configure({ backup: undefined }));
-  await place.ask("withdraw", { collection: "default", hash: moss.sha256 });
+  await place.ask("withdraw", { collection: "default", hash: moss.sha256, erase: true });
   await world.pass("20s");
   expect(await keys("/snapshots/")).toEqual([]);
 });
@@ -270,7 +270,7 @@ test("a rollback of the volume keeps and lists a deleted file that was uploaded 
   const copy = `${place.dataDir}-copy`;
   stack.defer(() => rm(copy, { recursive: true }));
   await archive.restart(() => cp(place.dataDir, copy, { recursive: true }));
-  await place.ask("withdraw", { collection: "default", hash: fern.sha256 });
+  await place.ask("withdraw", { collection: "default", hash: fern.sha256, erase: true });
   await place.ask("withdraw", { trash: true, collection: "default", hash: moss.sha256 });
   await place.ask("trash-erase-file", { collection: "default", hash: moss.sha256 });
   await archive.upload("letters", moss);

@@ -39,7 +39,7 @@ test.each([
   await archive.untilShown("default", other);
   await world.pass("20s");
   await archive.place.ask("withdraw-page", { collection: "default", address, reason: "court order" });
-  await archive.place.ask("withdraw", { collection: "default", hash: erased.sha256 });
+  await archive.place.ask("withdraw", { collection: "default", hash: erased.sha256, erase: true });
   await world.pass("20s");
   expect(await archive.place.ask("backup-list", {})).toHaveLength(1);
   expect(JSON.stringify(await archive.place.ask("status", {}))).not.toMatch(

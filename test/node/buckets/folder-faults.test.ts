@@ -101,7 +101,7 @@ test("with files and backups in folders, a drill, a recovery and a restore from 
   await lost.succeed("backup");
   await lost.succeed("backup", "drill");
   await lost.succeed("withdraw-page", deleted.urls[1] ?? "", "--collection", "town", "--reason", "law");
-  await lost.succeed("collection", "remove", "town");
+  await lost.succeed("collection", "remove", "town", "--erase");
   await offloaded(lost.dataDir, deleted);
   await lost.succeed("backup");
   await lost.succeed("collection", "recover", "town");

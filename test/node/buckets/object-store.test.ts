@@ -59,7 +59,7 @@ test.skipIf(S3_PROGRAM === undefined)("files are evicted from the volume and rea
     await node.archive.upload(unwanted.bytes);
     await world.offloaded(unwanted);
   }
-  const withdrawn = await runCommandInProcess("withdraw", unwanted.sha256, "--data", world.dataDir);
+  const withdrawn = await runCommandInProcess("withdraw", unwanted.sha256, "--erase", "--data", world.dataDir);
   expect(withdrawn).toMatchObject({
     exitCode: 0,
     stderr:

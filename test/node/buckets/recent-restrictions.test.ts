@@ -103,7 +103,7 @@ test("a collection that an archive deletes after it has lost its volume keeps it
   const api = await member.start();
   await addCollection();
   const person = await logIn({ ...member.place.node, webUrl: member.webUrl });
-  expect(await person.send("/collection", "/collection/delete", { name: "news", confirm: "news" })).toBe(303);
+  expect(await person.send("/collection", "/collection/delete", { name: "news", confirm: "news", trash: "false" })).toBe(303);
   await api.upload(later.bytes);
   await block(member);
 
@@ -150,7 +150,7 @@ test.each([
   const { place } = member;
   const api = await lostNews(member);
   await backUpUncontinued(member);
-  await place.ask("collection-remove", { name: "news", trash });
+  await place.ask("collection-remove", { name: "news", trash, erase: !trash });
   await api.upload(later.bytes);
   await block(member);
   if (isLive) await backUpUncontinued(member);
@@ -170,7 +170,7 @@ test("a deletion on the empty volume that a restore fills only closes the collec
   await using archive = await newArchive(1, false);
   const [member] = archive.members as [OperatedMember];
   await lostNews(member);
-  await member.place.ask("collection-remove", { name: "news" });
+  await member.place.ask("collection-remove", { name: "news", erase: true });
   await member.place.kill();
   const restored = await startRestoring(member);
   expect(await accessOfNews(member)).toBe("Private");

@@ -52,7 +52,7 @@ test("a takedown is not offered as a mistake, and its recovery is previewed with
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");
   await backedUpNews(stack, owner);
-  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, reason: "court order" });
+  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, reason: "court order", erase: true });
   const page = await pageText(owner, "/restore");
   expect(page).not.toContain("Deleted by mistake?");
   expect(page).toMatch(/Taken down.*action="\/restore\/recover\/review".*court order/s);
@@ -152,7 +152,7 @@ test.each([false, true])("a file that was in the trash stays deleted (collection
   await backedUpNews(stack, owner);
   await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, trash: true });
   await world.pass("5s");
-  if (trash) await owner.place.ask("collection-remove", { name: "news", trash });
+  if (trash) await owner.place.ask("collection-remove", { name: "news", trash, erase: !trash });
   await remove(owner, "news", kept, illegal);
   await recover(owner, "news");
   expect(await shown(owner)).toEqual([true, true, true, false]);

@@ -27,7 +27,7 @@ test.each(["S3", "Azure"])("a collection that was deleted three backups ago come
   await api.upload(file.bytes, "town");
   await place.command("backup");
   await place.ask("withdraw-page", { collection: "town", address: file.urls[1] ?? "", reason: "court order" });
-  await place.ask("collection-remove", { name: "town" });
+  await place.ask("collection-remove", { name: "town", erase: true });
   await waitUntil("the erasure", async () => !isOnVolume(place.dataDir, file), { deadlineMs: 60_000 });
   for (let made = 0; made < 3; made += 1) await place.command("backup");
   expect(await shown()).toEqual([false, false]);

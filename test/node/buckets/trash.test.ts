@@ -93,7 +93,7 @@ test.each([true, false])("a restore names overlapping files; new archive: %s", {
   await place.command("backup");
   await before.upload(late.bytes);
   for (const file of [erased, early, paper, late])
-    await place.ask("withdraw", { ...named(file), trash: file === early });
+    await place.ask("withdraw", { ...named(file), trash: file === early, erase: file !== early });
   const [newest] = await place.ask("backup-list", {});
   const key = restrictionsKey(place.node.nodeId, newest?.backup ?? "");
   await waitUntil("the withdrawals in the bucket", async () => (await s3.get(key)).includes(late.sha256), SOON);
@@ -111,7 +111,7 @@ test.each([true, false])("a restore names overlapping files; new archive: %s", {
     ].sort(),
   );
   await expect(place.storedFile(erased.sha256)).rejects.toThrow();
-  expect(await place.ask("withdraw", named(erased))).toMatchObject({ areOtherFilesCut: true });
+  expect(await place.ask("withdraw", { ...named(erased), erase: true })).toMatchObject({ areOtherFilesCut: true });
 });
 
 test("a file in a bucket stays there until it is erased, and goes into the trash while the bucket is away", async () => {
@@ -185,7 +185,7 @@ test("an unreviewed file stays in the trash through a rollback", { tags: ["full"
   await place.ask("collection-add", { name: "papers", access: "Public" });
   for (const name of ["default", "papers"]) await library.upload(name, paper);
   await place.ask("collection-remove", { name: "papers", trash: true });
-  await place.ask("withdraw", named(paper));
+  await place.ask("withdraw", { ...named(paper), erase: true });
   await place.ask("trash-restore-collection", { collection: "papers" });
   const entries = await place.ask("trash-list", {});
   expect(entries).toMatchObject([{ hash: paper.sha256, isUnreviewed: true }]);

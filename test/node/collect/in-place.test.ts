@@ -431,7 +431,7 @@ test("with only the journal, sources tell a replaced file from one that was take
   for (const kind of kinds) {
     await node.check(kind);
     const [shorter, longer] = [sha256Of(content(kind, "short")), sha256Of(content(kind, "short", "1"))];
-    for (const query of ["", "?trash=true"]) {
+    for (const query of ["?erase=true", "?trash=true"]) {
       const refusal = await node.archive.send("DELETE", `/api/v1/collections/default/warcs/${shorter}${query}`);
       expect([refusal.status, refusal.text.includes(`withdraw ${longer}`)]).toEqual([409, true]);
     }

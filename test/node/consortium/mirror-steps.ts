@@ -83,7 +83,7 @@ export async function runMirrorStep(step: MirrorStep, members: readonly Member[]
       );
     case "kept-withdraw":
       // A rollback may have lost the file.
-      return request(`warcs/${file.sha256}`, { method: "DELETE" }, [202, 204, 404]);
+      return request(`warcs/${file.sha256}?erase=true`, { method: "DELETE" }, [202, 204, 404]);
     case "kept-delete":
       return harm(member.pathOf(file), { kind: "delete" });
     case "kept-flip":

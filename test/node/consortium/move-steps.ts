@@ -147,10 +147,10 @@ function remove(
   { box: collection, file, how }: Extract<MoveStep, { how: Removal }>,
 ): Promise<unknown> {
   const { sha256: hash, urls } = movedFile(file);
-  if (how === "collection") return sendNodeCommand(dataDir, "collection-remove", { name: collection });
+  if (how === "collection") return sendNodeCommand(dataDir, "collection-remove", { name: collection, erase: true });
   if (how === "page")
     return sendNodeCommand(dataDir, "withdraw-page", { collection, address: urls[0] ?? "", reason: "asked for" });
-  return sendNodeCommand(dataDir, "withdraw", { collection, hash, trash: how === "trash" });
+  return sendNodeCommand(dataDir, "withdraw", { collection, hash, trash: how === "trash", erase: how !== "trash" });
 }
 
 async function upload(owner: Member, box: Box, file: number): Promise<void> {

@@ -90,12 +90,12 @@ export function request(
   if (what === "collection") {
     if (kind === "undo-recover") return sendNodeCommand(dataDir, "collection-recover", { name });
     if (kind === "undo-restore") return sendNodeCommand(dataDir, "trash-restore-collection", { collection });
-    return sendNodeCommand(dataDir, "collection-remove", { name, trash });
+    return sendNodeCommand(dataDir, "collection-remove", { name, trash, erase: !trash });
   }
   const hash = hashOf(what);
   if (kind === "undo-recover") return sendNodeCommand(dataDir, "collection-recover", { name, files: [hash] });
   if (kind === "undo-restore") return sendNodeCommand(dataDir, "trash-restore-file", { collection, hash });
-  return sendNodeCommand(dataDir, "withdraw", { collection, hash, trash });
+  return sendNodeCommand(dataDir, "withdraw", { collection, hash, trash, erase: !trash });
 }
 
 /** The files whose page the public can open. */

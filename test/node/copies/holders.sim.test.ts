@@ -24,7 +24,7 @@ test("a takedown reaches a copy in the holder's own trash, and those who have co
   await world.pass("15s");
   expect(await shown(C, pages.other)).toEqual([true]);
 
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await world.pass("15s");
   expect(await shown(C, pages.other)).toEqual([false]);
   expect(await holderState(A, { collection, id: other.hash }, B)).toBe("hidden");
@@ -96,7 +96,7 @@ test("a holder with a mirror keeps its copies, so that takedowns reach the mirro
   await C.until("the mirror", () => C.stores(files.other));
   await expect(B.place.ask("free", other)).rejects.toThrow("learn of its takedowns only while it is here");
 
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await world.pass("30s");
   expect(await C.shows("mirrored", pages.other.url)).toBe(false);
 });
@@ -123,7 +123,7 @@ test("copies follow their source to its next key", async () => {
   await A.upload(collection, files.late);
   await world.pass("60s");
   await copy(B, [A]);
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await world.pass("15s");
   expect(await shown(B, pages.other, pages.late)).toEqual([false, true]);
   expect(await mayRead(A, B, pages.late)).toBe(true);
@@ -150,7 +150,7 @@ test("an own file in the trash does not follow the archive from which it was fir
   const { A, B } = await chain(cleanUp, "Public");
   await B.api.upload(files.other.bytes, collection);
   await B.place.ask("withdraw", { ...other, trash: true });
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await world.pass("15s");
   await B.place.ask("trash-restore-file", other);
   await world.pass("15s");
@@ -161,7 +161,7 @@ test("a source learns that a holder has overruled its level, and its takedowns s
   await using cleanUp = new AsyncDisposableStack();
   const { A, B } = await chain(cleanUp, "Federation");
   await B.place.ask("copy-source-overrule", { collection, source: A.id });
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await world.pass("15s");
   expect(await problemsOf(A)).toContain("copies-widened");
   expect(await holderState(A, { collection, id: other.hash }, B)).toBe("hidden");
@@ -196,7 +196,7 @@ test("a source that has lost the file which a holder asks about first is still f
   await copy(B, [A]);
   expect(await shown(B, pages.other, pages.late)).toEqual([true, true]);
   await A.upload(collection, files.other);
-  await A.place.ask("withdraw", other);
+  await A.place.ask("withdraw", { ...other, erase: true });
   await copy(B, [A]);
   expect(await shown(B, pages.other, pages.late)).toEqual([false, true]);
 });

@@ -58,7 +58,7 @@ test("each relay is asked about its own deliveries", async () => {
   await copy(C, [B, D], { includeCopies: true });
   await D.stop();
 
-  await A.place.ask("withdraw", { collection, hash: files.other.sha256 });
+  await A.place.ask("withdraw", { collection, hash: files.other.sha256, erase: true });
   await world.pass("15s");
   expect(await shown(C, pages.other, pages.late)).toEqual([false, true]);
 });

@@ -250,7 +250,7 @@ async function restrict(at: MirrorArchive, one: Running): Promise<string | undef
   const kind = restriction?.kind;
   if (kind === "page") return (await at.place.ask("withdraw-page", page)).id;
   if (kind === "erasure") return (await at.place.ask("erase-page", page)).id;
-  if (kind === "file") await at.place.ask("withdraw", { collection, hash });
+  if (kind === "file") await at.place.ask("withdraw", { collection, hash, erase: true });
   else if (kind === "file to trash") await at.place.ask("withdraw", { collection, hash, trash: true });
   else if (kind === "collection to trash") await at.place.ask("collection-remove", { name: collection, trash: true });
   else await setRestrictedRules(at, one);

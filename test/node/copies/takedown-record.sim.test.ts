@@ -52,7 +52,7 @@ test("a holder that declines keeps a withdrawn file hidden, and one that restore
   await using cleanUp = new AsyncDisposableStack();
   const { source, holder, seen } = await withCopy(cleanUp);
   const hash = FILE.sha256;
-  await source.place.ask("withdraw", { collection, hash });
+  await source.place.ask("withdraw", { collection, hash, erase: true });
   expect(await seen(hash)).toEqual({ record: "hidden", shows: false, stores: true });
   await decide(holder, "consent-deletions", "decline");
   expect(await seen(hash)).toEqual({ record: "hidden", shows: false, stores: true });

@@ -140,7 +140,7 @@ test("a copy is freed once enough peers promise to keep theirs, and comes back w
   // The freed file stays in the copy map.
   await mapIs(a, { summary: { state: "Enough", files: 2, fewestCopies: 2 } });
   // An owner can always withdraw a file permanently. Then there are too few copies.
-  await b.ask("withdraw", { collection: "default", hash });
+  await b.ask("withdraw", { collection: "default", hash, erase: true });
   await waitUntil("the copy to come back", async () => (await hashesAt(a)).includes(hash), {
     deadlineMs: SYNC_TIMEOUT_MS,
   });

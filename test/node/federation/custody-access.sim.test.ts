@@ -298,7 +298,7 @@ const CHANGES: Readonly<Record<string, (content: Content) => Call>> = {
     method: "POST",
     headers: { "upload-length": "9", "tus-resumable": "1.0.0" },
   }),
-  "withdrawal of a file": (c) => ({ url: `${api(c)}/warcs/${c.hash}`, method: "DELETE" }),
+  "withdrawal of a file": (c) => ({ url: `${api(c)}/warcs/${c.hash}?erase=true`, method: "DELETE" }),
   "withdrawal of a page": (c) => post(`${api(c)}/withdrawn-pages`, { address: c.url, reason: "a test" }),
   "end of a withdrawal": (c) => ({ url: `${api(c)}/withdrawn-pages/${"0".repeat(16)}`, method: "DELETE" }),
   tags: ({ name, url }) => form("/tags", { collection: name, url, tags: "new" }),

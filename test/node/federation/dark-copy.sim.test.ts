@@ -59,11 +59,11 @@ test("a dark copy is closed on every member of the custodian", { tags: "full", t
 
   const target = { collection: "dark", hash: file.sha256 };
   const page = { collection: "dark", address: "example.org", reason: "a test", tellReaders: true };
-  await expect(sendNodeCommand(primary.dataDir, "withdraw", target)).rejects.toThrow("is a mirror");
+  await expect(sendNodeCommand(primary.dataDir, "withdraw", { ...target, erase: true })).rejects.toThrow("is a mirror");
   await expect(sendNodeCommand(primary.dataDir, "withdraw-page", page)).rejects.toThrow("is a mirror");
   const crawl = { seed: `${owner.webUrl}/`, collection: "dark" };
   await expect(sendNodeCommand(primary.dataDir, "crawl-start", crawl)).rejects.toThrow("mirror");
   await members.places[0]?.end();
-  const stopped = await runCommandInProcess("withdraw", file.sha256, "--collection", "dark", "--data", primary.dataDir);
+  const stopped = await runCommandInProcess("withdraw", file.sha256, "--erase", "--collection", "dark", "--data", primary.dataDir);
   expect(stopped.stderr).toContain("is a mirror");
 });

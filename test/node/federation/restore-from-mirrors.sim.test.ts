@@ -65,7 +65,7 @@ beforeAll(async () => {
   expect(await send("/collection/image?name=papers", { image: new Blob([new Uint8Array(IMAGE)]) })).toBe(303);
   for (const file of [kept, withdrawn]) await upload(file);
   expect(await send("/tags", { collection: "papers", file: kept.sha256, tags: "donated" })).toBe(303);
-  await owner.ask("withdraw", { collection: "papers", hash: withdrawn.sha256 });
+  await owner.ask("withdraw", { collection: "papers", hash: withdrawn.sha256, erase: true });
   await owner.ask("withdraw-page", {
     collection: "papers",
     address: kept.urls[1] ?? "",
@@ -141,7 +141,7 @@ test("an owner that is restored from an older state takes the newer one from its
   await cp(owner.dataDir, backup, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   await startOwner();
   await upload(later);
-  await owner.ask("withdraw", { collection: "papers", hash: disputed.sha256 });
+  await owner.ask("withdraw", { collection: "papers", hash: disputed.sha256, erase: true });
   expect(await send("/collection", { name: "papers", embargo: "4", title: "Later papers" })).toBe(303);
   await untilHoldersHave(4 * 86_400);
   await until("the later file", () => stores(holders[0], later));

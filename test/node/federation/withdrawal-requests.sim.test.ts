@@ -97,7 +97,7 @@ test(
     await waitUntil("the peer to be met", isMet, { deadlineMs: DEADLINE_MS });
     const person = await logIn(node);
     const page = `/withdraw?collection=default&hash=${file.sha256}`;
-    const form = { collection: "default", hash: file.sha256, reason: "a copyright claim", ask: "on" };
+    const form = { collection: "default", hash: file.sha256, reason: "a copyright claim", trash: "false", ask: "on" };
     expect(await person.send(page, "/withdraw", form)).toBe(303);
     const shown = (text: string) =>
       waitUntil(`"${text}" to be shown`, async () => (await person.get(REQUESTS)).text.includes(text), {

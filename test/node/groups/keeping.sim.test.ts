@@ -61,7 +61,7 @@ describe("a kept collection", { shuffle: false }, () => {
 
   test("loses a withdrawn file 30 days after the withdrawal, if the member has consented in advance", async () => {
     await holder.place.ask("group-set", { name: GROUP, consent: { deletions: true } });
-    await owner.place.ask("withdraw", { collection: "news", hash: second.sha256 });
+    await owner.place.ask("withdraw", { collection: "news", hash: second.sha256, erase: true });
     await holder.untilPending(local, { kind: "deletions" });
     await world.pass("3s");
     await world.skip("29d");

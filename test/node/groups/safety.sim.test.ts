@@ -130,7 +130,7 @@ test("a lost owner confirms no rules, and is one item on the status page", SLOW,
 test.for([true, false])("a deleted collection lacks neither copies nor space (trash: %s)", SLOW, async (trash) => {
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder, all } = await safeGroup(cleanUp, 3);
-  await owner.place.ask("collection-remove", { name: "news", trash });
+  await owner.place.ask("collection-remove", { name: "news", trash, erase: !trash });
   for (const archive of all) await untilGroup(archive, { collections: [], space: { missing: 0 } });
   await owner.stop();
   await lose(owner, holder);

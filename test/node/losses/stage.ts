@@ -139,7 +139,7 @@ export class Stage {
       case "page":
         return owner.place.ask("withdraw-page", takedown);
       case "file":
-        return owner.place.ask("withdraw", { collection: COLLECTION, hash: RESTRICTED.sha256 });
+        return owner.place.ask("withdraw", { collection: COLLECTION, hash: RESTRICTED.sha256, erase: true });
       case "erasure": {
         const { id } = await owner.place.ask("erase-page", { ...takedown, skipHolders: true });
         return untilErasure(owner, { collection: COLLECTION, id }, "complete");

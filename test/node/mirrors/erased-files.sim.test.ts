@@ -137,7 +137,7 @@ test("the warning returns when the replacement is withdrawn too", SLOW, async ()
       .stdout;
   expect(await preview(change)).toContain("stores a verified replacement: 1.");
   expect(await preview(change)).not.toMatch(/\blast\b/i);
-  await owner.place.ask("withdraw", { collection, hash: files[0]?.copy ?? "" });
+  await owner.place.ask("withdraw", { collection, hash: files[0]?.copy ?? "", erase: true });
   const both = await holder.untilPending(collection, { kind: "deletions", files: 2 });
   expect(both).not.toHaveProperty("replacement");
   expect(await preview(both)).not.toContain("replacement");
@@ -169,7 +169,7 @@ test("a changed record keeps the warning, and gets no earlier date", SLOW, async
   await holder.until("the file", async () => (await holder.api.hashes(collection)).includes(forged));
   await world.pass("5s");
   expect(await holder.api.cdx(BOB, collection)).toHaveLength(2);
-  await owner.place.ask("withdraw", { collection, hash: original });
+  await owner.place.ask("withdraw", { collection, hash: original, erase: true });
   await world.pass("30s");
   expect(await holder.untilPending(collection, { kind: "deletions" })).not.toHaveProperty("replacement");
   expect(await pages()).toContain(WARNING);
@@ -191,7 +191,7 @@ test("files that differ are compared once, and a start searches only after a cha
   await holder.untilShown(collection, ANN, false);
   const copy = await upload(info, eve);
   await holder.until("the file", async () => (await holder.api.hashes(collection)).includes(copy));
-  await owner.place.ask("withdraw", { collection, hash: original });
+  await owner.place.ask("withdraw", { collection, hash: original, erase: true });
   await holder.untilPending(collection, { kind: "deletions" });
   await restart(() => rm(dataFiles(holder.place.dataDir).comparisonProgress));
   expect(search).toHaveBeenCalled();
@@ -231,7 +231,7 @@ test("a trashed file that becomes a takedown is compared after a crash", SLOW, a
   await world.pass("30s");
   await holder.restart();
   using search = vi.spyOn(ComparedFiles.prototype, "similarTo").mockRejectedValue(new Error("not yet"));
-  await owner.place.ask("withdraw", { collection, hash: original });
+  await owner.place.ask("withdraw", { collection, hash: original, erase: true });
   await holder.until("the takedown", async () => search.mock.calls.length > 0);
   // A crash saves no progress.
   const path = dataFiles(holder.place.dataDir).comparisonProgress;
@@ -253,7 +253,7 @@ test("a copy that arrives before the withdrawal of its page still replaces the o
   await holder.until("the comparison", async () => (await holder.api.cdx(EVE, collection)).length === 1);
   await owner.place.ask("withdraw-page", { collection, address: BOB, reason: "asked" });
   await holder.untilShown(collection, BOB, false);
-  await owner.place.ask("withdraw", { collection, hash: original });
+  await owner.place.ask("withdraw", { collection, hash: original, erase: true });
   await holder.untilPending(collection, { kind: "deletions", replacement: { files: 1, addresses: [ANN, BOB] } });
 });
 

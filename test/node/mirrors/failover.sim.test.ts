@@ -39,7 +39,7 @@ async function archiveWithHolder(cleanUp: AsyncDisposableStack) {
 
   const restrict = async () => {
     await zero.place.ask("withdraw-page", { collection: "town", address: page, reason: "court order" });
-    await zero.place.ask("withdraw", { collection: "town", hash: withdrawn.sha256 });
+    await zero.place.ask("withdraw", { collection: "town", hash: withdrawn.sha256, erase: true });
     await zero.place.ask("collection-save", { name: "town", access: "Public", embargoSeconds: 0, exclude: [excluded] });
     for (const url of RESTRICTED) await holder.untilShown("town", url, false);
   };

@@ -86,7 +86,7 @@ test("an owner that is lost with the longer file gets the shorter one back, and 
 
   await owner.upload("city", long);
   expect((await owner.api.withdraw(short.sha256, "city")).status).toBe(409);
-  await owner.restart(() => owner.place.command("withdraw", long.sha256, "--collection", "city"));
+  await owner.restart(() => owner.place.command("withdraw", long.sha256, "--erase", "--collection", "city"));
   expect(await owner.api.hashes("city")).toEqual([]);
 });
 

@@ -23,7 +23,7 @@ const entrust = (owner: MirrorArchive, ...holders: readonly MirrorArchive[]) =>
 describe("a collection that is recovered after a stale deletion is private, with the later restrictions", () => {
   /** Leaves the holder stopped, and the owner in the state of the deletion. */
   async function loseRecovery(owner: MirrorArchive, holder: MirrorArchive, trash = false): Promise<void> {
-    await owner.place.ask("collection-remove", { name: "news", trash });
+    await owner.place.ask("collection-remove", { name: "news", trash, erase: !trash });
     await untilStored(owner, fern, trash);
     await holder.untilMirror("news", { state: "Closed" });
     const rollBack = await owner.snapshot();
@@ -139,7 +139,7 @@ describe("a recovery does not show a page that was taken down while only erased 
     await mirrored(owner, holder, "news", fern, moss);
     await remove(owner, "news", fern, moss);
     await holder.upload("default", moss);
-    await holder.place.ask("withdraw", { collection: "default", hash: moss.sha256, reason: "a", askPeers: true });
+    await holder.place.ask("withdraw", { collection: "default", hash: moss.sha256, reason: "a", askPeers: true, erase: true });
     await acceptRequest(owner, holder);
     expect(await owner.place.ask("collection-recover", { name: "news" })).toEqual({ withdrawnFiles: 1 });
   });

@@ -143,7 +143,7 @@ test("a joint search finds a moved file that the second mirror does not copy, un
 test("a collection that its owner has deleted counts with its last rules", async () => {
   await mirrored("draft");
   const [first, second] = [await copied("draft", "first"), await copied("draft", "second")];
-  await owner.place.ask("collection-remove", { name: "draft" });
+  await owner.place.ask("collection-remove", { name: "draft", erase: true });
   await holder.untilMirror("draft", { state: "Closed" });
   await expectCopied("right", first);
   await holder.place.ask("mirror-remove", { name: "draft", files: "delete" });
@@ -159,7 +159,7 @@ test.each([
   const file = sampleFile({ name, pages: 1 });
   await holder.place.ask("collection-save", { name, access });
   await holder.upload(name, file);
-  await holder.place.ask("collection-remove", { name });
+  await holder.place.ask("collection-remove", { name, erase: true });
   await holder.until("the erasure", async () => !(await holder.stores(file)));
   await expectation("right", file);
 });

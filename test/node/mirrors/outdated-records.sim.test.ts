@@ -110,7 +110,7 @@ test.each([true, false])("a recovery hides what was withdrawn elsewhere meanwhil
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
   await mirrored(owner, [holder], first, second);
   await owner.upload("default", first, second);
-  await owner.place.ask("collection-remove", { name: "news", trash });
+  await owner.place.ask("collection-remove", { name: "news", trash, erase: !trash });
   await owner.api.withdraw(first.sha256);
   for (const address of [second.urls[0] ?? "", "http://example.org/never"])
     await owner.place.ask("withdraw-page", { collection: "default", address, reason: "privacy" });
@@ -142,7 +142,7 @@ test("an erasure removes the records of sites, and a recovery brings their publi
   });
   await owner.upload("news", second);
   await holder.untilShown("news", second.urls[0]);
-  await owner.place.ask("collection-remove", { name: "news" });
+  await owner.place.ask("collection-remove", { name: "news", erase: true });
   await owner.until(
     "the erasure",
     async () => !(await owner.place.ask("settings-list", {})).some(({ kind }) => kind.startsWith("site")),
@@ -165,7 +165,7 @@ test("a consent in advance does not erase a collection whose undone deletion is 
     await owner.place.ask("collection-save", { name: "news", access: "Public" });
     for (const archive of [owner, holder]) await archive.untilShown("news", first.urls[0]);
   };
-  await owner.place.ask("collection-remove", { name: "news" });
+  await owner.place.ask("collection-remove", { name: "news", erase: true });
   await holder.untilPending("news", { kind: "deletions" });
   const lose = await owner.snapshot();
   await recover();

@@ -19,7 +19,7 @@ const file = sampleFile({ name: "town", pages: 1 });
 const [page = ""] = file.urls;
 
 const RESTRICTIONS = {
-  takedown: (owner: MirrorArchive) => owner.place.ask("withdraw", { collection: "town", hash: file.sha256 }),
+  takedown: (owner: MirrorArchive) => owner.place.ask("withdraw", { collection: "town", hash: file.sha256, erase: true }),
   exclusion: (owner: MirrorArchive) => owner.saveCollection("town", { exclude: page }),
 };
 

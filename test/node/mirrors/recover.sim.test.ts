@@ -195,7 +195,7 @@ test("a lost deletion or move to the trash makes no holder erase by itself", asy
     await lost.upload(name, file);
     await eager.addMirror(name, lost, { consent: { deletions: true } });
     await untilStored(eager, file);
-    await lost.place.ask("collection-remove", { name, trash: name === "binned" });
+    await lost.place.ask("collection-remove", { name, trash: name === "binned", erase: name !== "binned" });
     await eager.untilMirror(name, { state: "Closed" });
   }
   await keeper.untilMirror("erased", { state: "Closed" });
@@ -222,7 +222,7 @@ test("a collection whose deletion was lost is private, with the last exclusions 
   await lost.saveCollection("gone", { custodian: keeper.id });
   const rollBack = await lost.snapshot();
   await lost.saveCollection("gone", { exclude: "https://example.com/later" });
-  await lost.place.ask("collection-remove", { name: "gone" });
+  await lost.place.ask("collection-remove", { name: "gone", erase: true });
   await keeper.untilMirror("gone", { state: "Closed" });
   await rollBack();
 

@@ -13,7 +13,7 @@ export const pageText = async (at: MirrorArchive, path: string) => (await (await
 export const entryOf = async (at: MirrorArchive, name: string) =>
   (await at.place.ask("collection-list", {})).find(({ key }) => key === name)?.value;
 export const withdraw = (at: MirrorArchive, name: string, { sha256 }: SampleFile) =>
-  at.api.send("DELETE", `/api/v1/collections/${name}/warcs/${sha256}`);
+  at.api.send("DELETE", `/api/v1/collections/${name}/warcs/${sha256}?erase=true`);
 
 export async function mirrored(from: MirrorArchive, to: MirrorArchive, name: string, ...files: readonly SampleFile[]) {
   await from.place.ask("collection-add", { name, access: "Public" });
@@ -23,7 +23,7 @@ export async function mirrored(from: MirrorArchive, to: MirrorArchive, name: str
 }
 
 export async function remove(at: MirrorArchive, name: string, ...files: readonly SampleFile[]): Promise<void> {
-  await at.place.ask("collection-remove", { name });
+  await at.place.ask("collection-remove", { name, erase: true });
   for (const file of files) await untilStored(at, file, false);
 }
 

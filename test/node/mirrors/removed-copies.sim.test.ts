@@ -54,8 +54,8 @@ test("two holders remove a file that its owner has freed", SLOW, async () => {
   expect(await logOf(owner)).toContain("Other holders still list copies");
 
   const deletions = [
-    ["withdraw", kept.sha256, "--collection", "news"],
-    ["collection", "remove", "news"],
+    ["withdraw", kept.sha256, "--erase", "--collection", "news"],
+    ["collection", "remove", "news", "--erase"],
   ];
   for (const args of deletions)
     expect((await run(owner, ...args, "--dry-run")).stdout).toContain("mirrors can give it back");
@@ -110,8 +110,8 @@ test.for(["mirror", "file", "collection"] as const)("two holders remove a %s at 
   for (const one of [first, second]) await untilCopies(one, 2);
   const args = {
     mirror: REMOVE,
-    file: ["withdraw", freed.sha256, "--collection", "news"],
-    collection: ["collection", "remove", "news"],
+    file: ["withdraw", freed.sha256, "--erase", "--collection", "news"],
+    collection: ["collection", "remove", "news", "--erase"],
   }[kind];
   const results = await Promise.all([first, second].map((holder) => removedBy(holder, ...args)));
   expect(results).toContainEqual(expect.objectContaining({ last: 1, isCut: false }));
@@ -160,7 +160,7 @@ test("a consent, and a dark copy whose owner has just failed", SLOW, async () =>
   await owner.upload("news", freed, kept);
   await holder.addMirror("news", owner);
   await untilCopies(holder, 2);
-  expect(await removedBy(owner, "withdraw", freed.sha256, "--collection", "news")).toBeUndefined();
+  expect(await removedBy(owner, "withdraw", freed.sha256, "--erase", "--collection", "news")).toBeUndefined();
   const { id } = await holder.untilPending("news", { kind: "deletions" });
   const only = (hash: string) => ({
     promised: 0,
@@ -192,7 +192,7 @@ test("a promise does not delay a withdrawal from an own collection", SLOW, async
   await free(owner);
   await untilCopies(peer, 1);
   const last = { promised: 1, last: 1, files: [PROMISED] };
-  expect(await removedBy(peer, "collection", "remove", "news", "--dry-run")).toMatchObject(last);
+  expect(await removedBy(peer, "collection", "remove", "news", "--erase", "--dry-run")).toMatchObject(last);
   expect(await removedBy(peer, "withdraw", freed.sha256, "--collection", "news", "--trash")).toMatchObject(last);
   expect(await peer.shows("news", freed.urls[0])).toBe(false);
   expect(await removedBy(peer, "trash", "erase", "news", "--file", freed.sha256)).toMatchObject(last);
@@ -260,12 +260,12 @@ test("removals without a preview: a consent in advance, and a stopped node", SLO
   await holder.place.command("mirror", "set", "news", "--consent", "deletions");
   await untilCopies(owner, 2);
   await free(owner);
-  await owner.place.ask("withdraw", { collection: "news", hash: freed.sha256 });
+  await owner.place.ask("withdraw", { collection: "news", hash: freed.sha256, erase: true });
   const entry = `no known copy at another archive: ${freed.sha256}. Promised to a peer: ${freed.sha256}`;
   await holder.until("the audit entry", async () => (await logOf(holder)).includes(entry));
 
   const { dataDir } = owner.node;
   await owner.stop();
-  const { stderr } = await runCommandInProcess("withdraw", kept.sha256, "--collection", "news", "--data", dataDir);
+  const { stderr } = await runCommandInProcess("withdraw", kept.sha256, "--erase", "--collection", "news", "--data", dataDir);
   expect(stderr).toContain("promised and last copies were not checked");
 });

@@ -40,7 +40,7 @@ test.each(["rebuild", "rollback"])("after a %s, a file's withdrawal has its caus
   const rebuild = loss === "rebuild" ? await owner.snapshot() : undefined;
   await mirrored(owner, holder, "news", illegal, misplaced);
   const lose = rebuild ?? (await owner.snapshot());
-  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256 });
+  await owner.place.ask("withdraw", { collection: "news", hash: illegal.sha256, erase: true });
   await owner.place.ask("withdraw", { collection: "news", hash: misplaced.sha256, trash: true });
   await holder.consent("news", await holder.untilPending("news", { kind: "deletions", files: 2 }));
   await lose();

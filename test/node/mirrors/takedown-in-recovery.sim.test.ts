@@ -39,9 +39,9 @@ test.each(["collection", "file"])("the takedown stands during the recovery of a 
   await using cleanUp = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(cleanUp, "owner", "holder");
   await mirrored(owner, holder, "town", file);
-  const takeDown = vi.fn(() => owner.place.ask("withdraw", { collection: "town", hash: file.sha256 }));
+  const takeDown = vi.fn(() => owner.place.ask("withdraw", { collection: "town", hash: file.sha256, erase: true }));
   if (what === "collection") await remove(owner, "town", file);
-  else await owner.place.ask("withdraw", { collection: "town", hash: file.sha256 });
+  else await owner.place.ask("withdraw", { collection: "town", hash: file.sha256, erase: true });
   await holder.untilShown("town", file.urls[0], false);
 
   afterLastCheck(() => takeDown());

@@ -11,7 +11,7 @@ test("a missing collection is refused with a remedy", async () => {
   for (const line of [
     "withdraw-page example.org --reason asked",
     "withdraw-page example.org --reason asked --dry-run",
-    `withdraw ${"0".repeat(64)}`,
+    `withdraw ${"0".repeat(64)} --trash`,
     "source add scans --folder /scans",
     "site list",
     "export",

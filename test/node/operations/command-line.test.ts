@@ -143,7 +143,7 @@ test("collection files lists the hashes that withdraw takes", async () => {
   expect(await client.call("file-list", { collection: "filed", after: hash })).toMatchObject({
     files: [{ hash: older }],
   });
-  await run("withdraw", hash, ...into);
+  await run("withdraw", hash, "--erase", ...into);
   expect(await listed()).toMatchObject([{ hash: older }]);
   expect(await run("collection", "files", "absent", ...server)).toMatchObject({ exitCode: 1 });
 

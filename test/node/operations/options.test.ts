@@ -42,11 +42,11 @@ test("commands report what the node did", async () => {
   const { bytes, sha256 } = sampleFile({ name: "reported", pages: 1 });
   await archive.upload(bytes);
   expect(JSON.parse((await run("withdraw", sha256, "--trash", "--json")).stdout)).toMatchObject({ isInTrash: true });
-  expect(JSON.parse((await run("withdraw", sha256, "--json")).stdout)).toMatchObject({ isInTrash: false });
+  expect(JSON.parse((await run("withdraw", sha256, "--erase", "--json")).stdout)).toMatchObject({ isInTrash: false });
   expect(await run("withdraw", sha256, "--trash")).toMatchObject({ exitCode: 1, stdout: "" });
   await sendNodeCommand(node.dataDir, "collection-add", { name: "twice", access: "Public" });
-  expect((await run("collection", "remove", "twice")).stderr).toBe("");
-  expect((await run("collection", "remove", "twice")).stderr).toContain("nothing was changed");
+  expect((await run("collection", "remove", "twice", "--erase")).stderr).toBe("");
+  expect((await run("collection", "remove", "twice", "--erase")).stderr).toContain("nothing was changed");
 });
 
 test("the commands of the last release work with this node", { timeout: 300_000 }, async () => {

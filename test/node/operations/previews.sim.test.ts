@@ -171,18 +171,18 @@ test("a page withdrawal hides as many captures and breaks as many revisits as it
 test("so does a file withdrawal, except for revisits that have a second original", async () => {
   const { b, hash, size, measure } = await deduplicated("file");
   const input = { collection: "file", hash };
-  expect(await preview("withdraw", input)).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
+  expect(await preview("withdraw", { ...input, erase: true })).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
   expect(await preview("withdraw", { ...input, trash: true })).toMatchObject({ captures: 2, canUndo: true });
   expect(await preview("collection-remove", { name: "file", trash: true })).toMatchObject({ canUndo: true });
-  expect(await preview("collection-remove", { name: "file" })).toMatchObject({ canUndo: false });
+  expect(await preview("collection-remove", { name: "file", erase: true })).toMatchObject({ canUndo: false });
   await owner.api.upload(gzipEach([original(b, 2011)]), "file");
-  const effects = await preview("withdraw", input);
-  const { stderr } = await run("withdraw", hash, "--collection", "file", "--data", owner.place.dataDir);
+  const effects = await preview("withdraw", { ...input, erase: true });
+  const { stderr } = await run("withdraw", hash, "--erase", "--collection", "file", "--data", owner.place.dataDir);
   expect(stderr).toContain("have lost their content with it: 2");
   expect(effects).toMatchObject({ captures: 2, revisits: 2, canUndo: false });
   // The second original is one more capture.
   expect(await measure()).toEqual({ captures: 1, revisits: 2 });
-  expect(await preview("withdraw", input)).toMatchObject({ captures: 0, files: 0 });
+  expect(await preview("withdraw", { ...input, erase: true })).toMatchObject({ captures: 0, files: 0 });
 });
 
 test("so do overlapping exclusions, rules and embargoes, and lifting them shows as many", async () => {
@@ -214,7 +214,7 @@ test("a mirror does what the preview expects of it", async () => {
     "the counted copy",
     async () => (await owner.place.ask("copies-show", { collection: "town" })).summary.fewestCopies === 2,
   );
-  expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash }))).toEqual(["erases town"]);
+  expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash, erase: true }))).toEqual(["erases town"]);
   expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual([
     "hides town",
   ]);
@@ -228,7 +228,7 @@ test("a mirror does what the preview expects of it", async () => {
   const second = sampleFile({ name: "second", pages: 1 });
   await owner.upload("town", second);
   await holder.untilShown("town", second.urls[0]);
-  await owner.place.ask("withdraw", { collection: "town", hash: second.sha256 });
+  await owner.place.ask("withdraw", { collection: "town", hash: second.sha256, erase: true });
   await holder.until("the file to be hidden", async () => !(await holder.shows("town", second.urls[0])));
   expect(effectsAt(holder, await preview("peer-remove", { nodeId: holder.id }))).toEqual(["closes town"]);
   const { id } = await holder.untilPending("town", { kind: "deletions" });
@@ -317,7 +317,7 @@ test("accepting a withdrawal request is announced as final, also for a file in t
   const file = sampleFile({ name: "requested", pages: 2 });
   const input = { collection: "default", hash: file.sha256 };
   for (const archive of [owner, holder]) await archive.upload("default", file);
-  await owner.place.ask("withdraw", { ...input, reason: "court", askPeers: true });
+  await owner.place.ask("withdraw", { ...input, reason: "court", askPeers: true, erase: true });
   const received = async () => (await holder.place.ask("withdrawal-request-list", {}))[0];
   const { request } = await holder.until("the request", received);
   const decision = { peer: owner.id, id: request.id, decision: "accept" } as const;
@@ -358,7 +358,7 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
     ["--server", owner.node.webUrl ?? ""],
   ]) {
     for (const [text, ...command] of [
-      ["This hides 3 captures.", "withdraw", sha256, "--collection", "dry"],
+      ["This hides 3 captures.", "withdraw", sha256, "--erase", "--collection", "dry"],
       ["(dry): hides it too", "withdraw-page", urls[0] ?? "", "--collection", "dry", "--reason", "asked"],
       ["now lose access", "collection", "set", "dry", "--access", "Private", "--custodian", holder.id],
       ["(dry): closes its copy", "peer", "block", holder.id],
@@ -376,7 +376,7 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
     }
     expect((await run("peer", "unblock", holder.id, ...target, "--dry-run")).exitCode).not.toBe(0);
   }
-  await preview("collection-remove", { name: "dry" });
+  await preview("collection-remove", { name: "dry", erase: true });
   const freeing = await run("free", sha256, "--collection", "dry", "--data", dataDir, "--dry-run");
   expect(freeing.stdout).toMatch(/This hides 3 captures.*promise to keep it/s);
   const pausing = preview("campaign-change", { name: "rescue", command: { action: "pause" } });
@@ -387,10 +387,10 @@ test("a dry run leaves the journal, the files and the audit log untouched", asyn
 
 test("a preview refuses what the change would refuse, and names only what the caller may see", async () => {
   const refused = [
-    ["withdraw", { collection: "default", hash: "0".repeat(64) }],
+    ["withdraw", { collection: "default", hash: "0".repeat(64), erase: true }],
     ["withdraw-page", { collection: "default", address: "example.org", from: "20140231", reason: "asked" }],
     ["collection-save", { name: "default", access: "Private" }],
-    ["collection-remove", { name: "default" }],
+    ["collection-remove", { name: "default", erase: true }],
     ["peer-block", { nodeId: owner.id }],
     ["peer-remove", { nodeId: "d".repeat(64) }],
     ["mirror-remove", { name: "none" }],
@@ -424,15 +424,15 @@ test("a preview refuses what the change would refuse, and names only what the ca
     days: 1,
   });
   const input = { collection: "mine", hash: file.sha256 };
-  expect((await preview("withdraw", input)).notes).toContainEqual({ code: "still-in", subject: "secret" });
-  expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", input))).not.toContain("secret");
-  const asking = clientOf(owner, token).preview("withdraw", { ...input, reason: "asked", askPeers: true });
+  expect((await preview("withdraw", { ...input, erase: true })).notes).toContainEqual({ code: "still-in", subject: "secret" });
+  expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", { ...input, erase: true }))).not.toContain("secret");
+  const asking = clientOf(owner, token).preview("withdraw", { ...input, reason: "asked", askPeers: true, erase: true });
   await expect(asking).rejects.toMatchObject({ code: "role-too-low" });
 });
 
 test("a dry run fails on a stopped archive, and never names the change to a node that lacks the preview", async () => {
   await using folder = await tempDir("dry-run");
-  const command = ["withdraw", "a".repeat(64), "--data", folder.path, "--dry-run"];
+  const command = ["withdraw", "a".repeat(64), "--erase", "--data", folder.path, "--dry-run"];
   expect((await run(...command)).stderr).toContain("needs a running node");
   expect(await readdir(folder.path)).toEqual([]);
   const asked: unknown[] = [];

@@ -40,7 +40,7 @@ test("concurrent uploads fill a collection up to its quota, and no further", asy
   await owner.place.ask("collection-set", { name, access: "Federation" });
   await owner.restart();
   expect((await owner.api.upload(refused.bytes, name)).status).toBe(507);
-  await owner.place.ask("withdraw", { collection: name, hash: kept.sha256 });
+  await owner.place.ask("withdraw", { collection: name, hash: kept.sha256, erase: true });
   await owner.upload(name, refused);
 
   const token = await owner.place.ask("token-create", {

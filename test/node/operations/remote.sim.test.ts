@@ -154,8 +154,8 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
       ]);
     }
   for (const { dataDir } of [primary, replica])
-    await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true } as never)).rejects.toThrow("/dryRun");
-  await expect(client.call("withdraw", file, { dryRun: true } as never)).rejects.toThrow("use preview");
+    await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true, erase: true } as never)).rejects.toThrow("/dryRun");
+  await expect(client.call("withdraw", { ...file, erase: true }, { dryRun: true } as never)).rejects.toThrow("use preview");
   await expect(client.upload("default", new Blob([Buffer.from(bytes)]), { dryRun: true } as never)).rejects.toThrow(
     "use preview",
   );
@@ -163,6 +163,6 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
 
   const headers = { authorization: `Bearer ${primary.token}` };
   const url = `${replica.webUrl}/api/v1/collections/default/warcs/${hash}`;
-  expect((await fetch(`${url}?dryRun=false`, { method: "DELETE", headers })).status).toBe(400);
-  expect((await fetch(url, { method: "DELETE", headers })).ok).toBe(true);
+  expect((await fetch(`${url}?erase=true&dryRun=false`, { method: "DELETE", headers })).status).toBe(400);
+  expect((await fetch(`${url}?erase=true`, { method: "DELETE", headers })).ok).toBe(true);
 });

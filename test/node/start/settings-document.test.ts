@@ -402,7 +402,7 @@ test("the operator takes collections of users over without showing more, and hid
 
 test("an ArchiveCollection with the name of a deleted collection is no problem of the archive's settings", async () => {
   await primary.place.ask("collection-add", { name: "gone", access: "Private" });
-  await primary.place.ask("collection-remove", { name: "gone" });
+  await primary.place.ask("collection-remove", { name: "gone", erase: true });
   const entries = {
     collections: [{ ...NEWS, name: "gone" }],
     sites: [{ collection: "gone", host: "example.org", title: "Example" }],

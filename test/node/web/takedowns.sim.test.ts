@@ -400,8 +400,8 @@ test("the reason of a file survives the restore of an older backup, and recovery
   const [file, trashed] = [sampleFile({ name: "libel", pages: 1 }), sampleFile({ name: "draft", pages: 1 })];
   await owner.upload(collection, file, trashed, sampleFile({ name: "kept", pages: 1 }));
   await backUp();
-  await owner.place.ask("withdraw", { collection, hash: file.sha256, reason: "court order" });
-  await owner.place.ask("withdraw", { collection, hash: file.sha256 });
+  await owner.place.ask("withdraw", { collection, hash: file.sha256, reason: "court order", erase: true });
+  await owner.place.ask("withdraw", { collection, hash: file.sha256, erase: true });
   await owner.place.ask("withdraw", { collection, hash: trashed.sha256, trash: true });
   const read = (id = file.sha256) => owner.place.ask("takedown-record", { collection, id });
   expect((await read(trashed.sha256)).items).toMatchObject([{ state: "hidden" }]);

@@ -113,9 +113,11 @@ export class NodeArchive implements AsyncDisposable {
     });
   }
 
-  withdraw(hash: string, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
+  async withdraw(hash: string, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
     const path = `/api/v1/collections/${collection}/warcs/${hash}`;
-    return this.#client.call(path, { method: "DELETE", headers: this.#authorization });
+    const response = await this.send("DELETE", `${path}?erase=true`);
+    // Released nodes erase without the parameter, and refuse it.
+    return response.status === 400 && response.text.includes("erase") ? this.send("DELETE", path) : response;
   }
 
   /** CDX lines of one URL, as CDXJ. */

@@ -140,16 +140,17 @@ export const COMMANDS: Commands = {
     hasPreview: true,
     removesCopies: true,
     description:
-      "Deletes a collection with its files, tags and description. Its name cannot be used again. Needs a running node.",
+      "Moves a collection into the trash, from which it can be restored for 30 days. Its name cannot be used again. Needs a running node.",
     operands: ["NAME"],
     options: {
-      "--trash":
-        "Keep it in the trash, from which it can be restored for 30 days. Default: erase it at once, also from the trash.",
+      "--trash": "Move it into the trash, which is the default.",
+      "--erase": "Erase it at once, with its files, tags and description, also from the trash.",
     },
-    run: changing(
-      "collection-remove",
-      ({ name, trash }) => `collection ${name} ${trash ? "moved to the trash" : "deleted"}`,
-    ),
+    run: ({ name, trash, erase }, io) => {
+      const remove = changing("collection-remove", () => `collection ${name} ${erase ? "deleted" : "moved to the trash"}`);
+      // An archive of 0.2 would erase it without `trash`.
+      return remove({ name, trash: trash || !erase, ...(erase && { erase }) }, io);
+    },
   }),
   "collection set": archiveCommand({
     hasPreview: true,

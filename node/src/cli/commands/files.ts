@@ -22,17 +22,22 @@ export const COMMANDS: Commands = {
     hasPreview: true,
     removesCopies: true,
     description:
-      "Removes a file from a collection, with its captures and its text. The bytes are deleted when " +
-      "neither another collection nor the trash has the file, but never at a source. Sync from peers does not restore the file, but `upload --again` does, and so does " +
+      "Removes a file from a collection, with its captures and its text. It needs `--trash` or `--erase`. Sync from peers does not restore the file, but `upload --again` does, and so does " +
       "`collection recover --file` while the trash, a backup or a mirror has it.",
     operands: ["HASH"],
-    options: { ...IN_COLLECTION, "--trash": "Keep the file in the trash, from which it can be restored for 30 days." },
+    options: {
+      ...IN_COLLECTION,
+      "--trash": "Keep the file in the trash, from which it can be restored for 30 days. That is no takedown.",
+      "--erase":
+        "Take the file down, and delete its bytes at once, also from the trash. They stay at a source, or while another collection has the file.",
+    },
     run: async (file, { call, show }) => {
       const { hash, collection } = fileOf(file.hash, file.collection);
-      const result = await call("withdraw", { collection, hash, ...(file.trash && { trash: true }) });
-      const { isTextOut, stillIn, remainsAt } = result;
-      // Nodes of 0.1 do not report it.
-      const isInTrash = (result.isInTrash as boolean | undefined) ?? file.trash;
+      const removal = { ...(file.trash && { trash: true }), ...(file.erase && { erase: true }) };
+      // An archive of 0.2 would erase the file.
+      if (!file.trash && !file.erase) throw badUsage("nothing was withdrawn: add --trash to keep the file restorable for 30 days, or --erase to take it down for good");
+      const result = await call("withdraw", { collection, hash, ...removal });
+      const { isTextOut, isInTrash, stillIn, remainsAt } = result;
       const note =
         remainsAt && `its bytes remain at source ${remainsAt}: if they must be erased, delete the file there`;
       const done = `${hash} withdrawn from collection ${collection}${isInTrash ? " into the trash" : ""}\n${note ?? ""}`;

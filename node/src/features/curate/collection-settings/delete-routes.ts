@@ -33,7 +33,7 @@ export const collectionDeletionRoutes = onPrimary<FeatureNeeds>(async (app, opti
     const obstacle = deletionObstacle(collectionList, name);
     const effects =
       obstacle === undefined
-        ? await previewCall(options, reply.request, "collection-remove", { name, trash: isTrash })
+        ? await previewCall(options, reply.request, "collection-remove", { name, erase: !isTrash })
         : undefined;
     const page = { name, effects, obstacle, typed, isTrash, formToken };
     return sendPage(reply, (language) => deletionPage(page, language));
@@ -49,12 +49,12 @@ export const collectionDeletionRoutes = onPrimary<FeatureNeeds>(async (app, opti
 
   app.post(DELETION_PATH, formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
     const { name, confirm } = request.body;
-    const trash = request.body.trash === "true";
+    const trash = request.body.trash !== "false";
     if (!collectionList.isTrashedOrErased(name)) {
       access.manageable(callerOf(request), name);
       if (deletionObstacle(collectionList, name) !== undefined || confirm.trim() !== name)
         return send(reply.code(400), name, confirm, trash);
-      await call(options, request, "collection-remove", { name, trash });
+      await call(options, request, "collection-remove", { name, erase: !trash });
     }
     return sendOutcome(reply, `${DELETION_PATH}?name=${name}`);
   });

@@ -12,7 +12,7 @@ import { OperationError } from "../../../operations/errors.ts";
 import { adminOf, type Call, contributorOf, operationsWith } from "../../../operations/operation.ts";
 import { entryRemoved } from "../../../operations/preview.ts";
 import { entryOf } from "../../../operations/setting-operations.ts";
-import { INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import { intoTrash, REMOVAL_FIELDS, withTrash } from "../trash/deletions.ts";
 import { changeCollection, checkUnused, previewChange, refusedChange } from "./change-collection.ts";
 import { deletionEffects, openingEffects } from "./effects.ts";
 import type { FeatureNeeds } from "./needs.ts";
@@ -281,12 +281,13 @@ export const COLLECTION_OPERATIONS = {
   "collection-remove": operation({
     summary: "Delete a collection, with its files, tags and description",
     description:
-      "Without `trash`, only backups or mirrors can give it back. The name cannot be used again. The last collection cannot be deleted.",
-    input: Type.Object({ name: TypedName, trash: Type.Optional(INTO_TRASH) }),
+      "It goes into the trash, unless `erase` is set. The name cannot be used again. The last collection cannot be deleted.",
+    input: Type.Object({ name: TypedName, ...REMOVAL_FIELDS }),
     output: Type.Boolean({ description: "`false`: it had been deleted before" }),
     version,
-    run: async (needs, { name, trash = false }, call) => {
+    run: async (needs, { name, ...removal }, call) => {
       const { collectionList } = needs;
+      const trash = intoTrash(removal);
       if (isDone(needs, name, trash)) return false;
       if (!collectionList.isTrashedOrErased(name)) checkDeletable(needs, name, call);
       await needs.recovery.prepareDeletion(name);
@@ -294,16 +295,17 @@ export const COLLECTION_OPERATIONS = {
       else await collectionList.erase(name, call.author);
       return true;
     },
-    preview: async (needs, { name, trash = false }, call) => {
+    preview: async (needs, { name, ...removal }, call) => {
+      const trash = intoTrash(removal);
       if (isDone(needs, name, trash)) return { canUndo: needs.collectionList.isTrashed(name) };
       if (!needs.collectionList.isTrashedOrErased(name)) checkDeletable(needs, name, call);
       return withTrash(await deletionEffects(needs, name, call.signal), trash);
     },
-    removes: (needs, { name, trash = false }) =>
-      isDone(needs, name, trash) ? [] : [{ collection: name, files: "all" }],
-    audit: ({ name, trash }, isDeleted) =>
+    removes: (needs, { name, ...removal }) =>
+      isDone(needs, name, intoTrash(removal)) ? [] : [{ collection: name, files: "all" }],
+    audit: ({ name, erase }, isDeleted) =>
       isDeleted
-        ? { action: trash === true ? "trash" : "delete-collection", collection: name, subject: name }
+        ? { action: erase === true ? "delete-collection" : "trash", collection: name, subject: name }
         : undefined,
     http: { route: `DELETE ${PATH}`, status: 204 },
   }),

@@ -35,7 +35,7 @@ import { sendHeadOnly, sendStream } from "../../../web/responses/stream-reply.ts
 import { callsOf, tokenRoute } from "../../calls.ts";
 import { type OnAnyMember, onPrimary, type Routes } from "../../member-routes.ts";
 import { isFromMember } from "../../operate/replicas/member-check.ts";
-import { INTO_TRASH } from "../trash/deletions.ts";
+import { REMOVAL_FIELDS } from "../trash/deletions.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { FILE_OPERATIONS, showsFileNames } from "./operations.ts";
 import { openSelection, packageName, SELECTION, selectionOf } from "./selected-package.ts";
@@ -203,7 +203,7 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
   const route = tokenRoute(adminIn("params.name"), {
     ...describedAs("withdraw"),
     description:
-      "With status 204, its captures, its text and, unless another collection holds it, its bytes are " +
+      "It needs `trash` or `erase`. With status 204, its captures and its text are gone. With `erase`, and unless another collection holds it, its bytes are " +
       "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
       "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
       "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
@@ -211,7 +211,7 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
       "the revisits that lost their content, with `+` if there may be more. `Archive-Other-Files` lists " +
       "other files that still show some of its captures, as `COLLECTION/HASH`, and ends with `*` if there may be more.",
     params: BlobParams,
-    querystring: Type.Object({ trash: Type.Optional(INTO_TRASH) }),
+    querystring: Type.Object(REMOVAL_FIELDS),
     response: { 202: Withdrawn, 204: { description: "The file is withdrawn", type: "null" } },
   });
   app.delete("/api/v1/collections/:name/warcs/:hash", route, async (request, reply) => {
@@ -226,7 +226,8 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
     } = await call(options, request, "withdraw", {
       collection: name,
       hash,
-      trash: request.query.trash,
+      // A former primary hands over a takedown that it has made.
+      ...(isFromMember(request, options) ? { erase: true } : request.query),
     }).catch((error: unknown) => {
       // After 404, a former primary sends its takedown to the route for members, which cannot refuse it.
       const isReturned = error instanceof IngestError && error.code === "REPLACED" && isFromMember(request, options);

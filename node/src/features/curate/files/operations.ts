@@ -28,7 +28,7 @@ import {
   withNames,
   withReach,
 } from "../takedowns/reach.ts";
-import { erasureEffects, INTO_TRASH, withTrash } from "../trash/deletions.ts";
+import { erasureEffects, fileIntoTrash, REMOVAL_FIELDS, withTrash } from "../trash/deletions.ts";
 import type { FeatureNeeds } from "./needs.ts";
 
 const operation = operationsWith<FeatureNeeds>();
@@ -86,12 +86,12 @@ export const FILE_OPERATIONS = {
   }),
   withdraw: operationsWith<FileWithdrawalNeeds, FeatureNeeds>()({
     summary: "Withdraw a file from a collection",
-    description: "Its captures, its text and, unless another collection holds it, its bytes are deleted.",
+    description: "It needs `trash` or `erase`. Only `erase` is a takedown: it deletes the bytes, unless another collection holds the file.",
     input: Type.Object({
       collection: CollectionName,
       hash: Hash,
       reason: Type.Optional(PageWithdrawalSchema.properties.reason),
-      trash: Type.Optional(INTO_TRASH),
+      ...REMOVAL_FIELDS,
       askPeers: Type.Optional(Type.Boolean({ description: `${ASK_PEERS}. It needs a reason` })),
     }),
     output: Type.Object({
@@ -116,10 +116,11 @@ export const FILE_OPERATIONS = {
     whenStopped: "withdrawals",
     // It waits up to 20 seconds for the text to leave the search index.
     timeoutMs: 60_000,
-    run: async (needs, { collection, hash, reason, askPeers, trash = false }, call) => {
+    run: async (needs, { collection, hash, reason, askPeers, ...removal }, call) => {
       const { withdrawals } = needs;
       const { author, signal } = call;
       const peers = checked(needs, { collection, reason, askPeers }, call);
+      const trash = fileIntoTrash(removal);
       const file = await needs.blobs.blob(collection, hash, signal);
       await withdrawals.checkLongest(collection, hash, !trash);
       const keptAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
@@ -147,11 +148,12 @@ export const FILE_OPERATIONS = {
       return { ...withdrawn, isInTrash, ...(remainsAt && { remainsAt }), stillIn, ...otherFileFields(others), ...lost };
     },
     removes: async (needs, { collection, hash }) => [await fileRemoval(needs, collection, hash)],
-    preview: async (needs, { collection, hash, reason, askPeers, trash }, call) => {
+    preview: async (needs, { collection, hash, reason, askPeers, ...removal }, call) => {
       const { withdrawals } = needs;
       const { signal } = call;
       checked(needs, { collection, reason, askPeers }, call);
-      await withdrawals.checkLongest(collection, hash, trash !== true);
+      const trash = fileIntoTrash(removal);
+      await withdrawals.checkLongest(collection, hash, !trash);
       if (trash) await trashTime(needs, { collection, hash }, await needs.blobs.blob(collection, hash, signal));
       const effects = await fileEffects(needs, collection, hash, call);
       if (effects === undefined && (await withdrawals.withdrawnAt(collection, hash, signal)) === undefined)

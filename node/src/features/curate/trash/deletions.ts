@@ -1,12 +1,37 @@
 /** What the operations that delete files and collections need to offer the trash. */
 import Type from "typebox";
 import type { EffectNote } from "../../../model/collections/effects.ts";
+import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { bytesNote, type ContentNeeds } from "../takedowns/content-effects.ts";
 
-export const INTO_TRASH = Type.Boolean({
-  description: "Hide it at once, and keep it in the trash for 30 days. Default: erase it at once, also from the trash",
-});
+export const REMOVAL_FIELDS = {
+  trash: Type.Optional(Type.Boolean({ description: "Hide it at once, and keep it in the trash for 30 days" })),
+  erase: Type.Optional(
+    Type.Boolean({ description: "Erase it at once, also from the trash. Only a backup or a mirror can give it back" }),
+  ),
+};
+
+interface RemovalFields {
+  readonly trash?: boolean | undefined;
+  readonly erase?: boolean | undefined;
+}
+
+/** Only `erase` erases. @throws {OperationError} if the fields contradict each other */
+export function intoTrash({ trash, erase = false }: RemovalFields): boolean {
+  if (trash === erase)
+    throw new OperationError("REFUSED", { message: "choose either --trash or --erase (trash=true or erase=true)" });
+  return !erase;
+}
+
+/** For a file, the choice is required, because the trash is no takedown. @throws {OperationError} */
+export function fileIntoTrash(fields: RemovalFields): boolean {
+  if (fields.trash !== undefined || fields.erase === true) return intoTrash(fields);
+  const message =
+    "nothing was withdrawn: add --trash (trash=true) to keep the file restorable for 30 days, " +
+    "or --erase (erase=true) to take it down for good, also at mirrors";
+  throw new OperationError("REFUSED", { message });
+}
 
 const OF_ERASURE: readonly EffectNote["code"][] = [
   "bytes-erased",
@@ -16,8 +41,8 @@ const OF_ERASURE: readonly EffectNote["code"][] = [
 ];
 
 /** @param effects - of erasing it at once */
-export function withTrash(effects: Previewed, trash: boolean | undefined): Previewed {
-  if (trash !== true) return effects;
+export function withTrash(effects: Previewed, trash: boolean): Previewed {
+  if (!trash) return effects;
   const others = effects.notes?.filter(({ code }) => !OF_ERASURE.includes(code)) ?? [];
   return { ...effects, notes: [{ code: "kept-in-trash" }, ...others], canUndo: true };
 }

@@ -4,7 +4,7 @@ import { errorKind } from "../../../contract/coded-error.ts";
 export const CopyError = errorKind("CopyError", {
   /** A peer relies on this copy. */
   PROMISED: ({ hash, until }: { hash: string; until: string }) =>
-    `this node has promised a peer to keep ${hash} until ${until}: free it then, or remove it permanently with archive-node withdraw`,
+    `this node has promised a peer to keep ${hash} until ${until}: free it then, or remove it permanently with archive-node withdraw --erase`,
   TOO_FEW_COPIES: (details: {
     hash: string;
     needed: number;

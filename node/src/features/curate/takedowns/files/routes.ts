@@ -54,6 +54,7 @@ export const fileWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
       hash,
       reason,
       trash: request.body.trash === "true",
+      erase: request.body.trash === "false",
       askPeers: ask !== undefined,
     });
     if (otherFiles.length === 0 && !isCut) return sendOutcome(reply, filesPath(collection));
