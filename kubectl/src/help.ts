@@ -12,7 +12,7 @@ in the cluster:
                                      --archive NAME: where it runs, repeated for a campaign;
                                      --scope page|prefix|host|domain, default: page; --depth N;
                                      --linked-pages: also those one link outside the scope;
-                                     --max-pages N; --browser; --session NAME; --schedule CRON;
+                                     --max-pages N; --browser; --session NAME; --publish; --schedule CRON;
                                      --time-zone NAME; --name NAME; --dry-run: only prints the Crawl;
                                      as for archive-node crawl: --title, --exclude, --ignore-robots, --step,
                                      --skip-controls, --read-only-post, --max-size, --max-time,

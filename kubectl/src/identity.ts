@@ -6,7 +6,7 @@ import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject 
 import { open, readFile } from "node:fs/promises";
 import { ANNOTATIONS, type ArchiveNode, type ArchiveNodeSpec } from "@archivestream/crds";
 import {
-  decodeSavedText,
+  decodeLeniently,
   decryptIdentity,
   type ExportedIdentity,
   encryptIdentity,
@@ -90,7 +90,7 @@ async function importKey(cluster: Cluster, { archive, file, passphraseFile }: Id
   const bytes = await readFile(file).catch((error: unknown) => {
     throw new UserError(`${file} cannot be read: ${messageOf(error)}`);
   });
-  const imported = decryptIdentity(decodeSavedText(bytes), await readPassphrase(passphraseFile, ["Passphrase"]));
+  const imported = decryptIdentity(decodeLeniently(bytes), await readPassphrase(passphraseFile, ["Passphrase"]));
   const nodeId = idOf(imported.key);
   const name = await secretName(cluster, archive);
   const existing = await cluster.find("secret", name);

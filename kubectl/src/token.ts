@@ -1,7 +1,7 @@
 /** Finds the token with which the plugin calls an archive. */
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
-import { decodeSavedText } from "@archivestream/node/contract";
+import { decodeLeniently } from "@archivestream/node/contract";
 import { type Cluster, isOutOfReach, type KubeObject, UserError } from "./cluster.ts";
 
 export interface Token {
@@ -45,7 +45,7 @@ function isSameUrl(...urls: readonly [string, string]): boolean {
 
 function contentOf(file: string): Promise<string> {
   // The name is not quoted, because it may be the token itself.
-  return (file === "-" ? text(process.stdin) : readFile(file).then(decodeSavedText)).catch(() => {
+  return (file === "-" ? text(process.stdin) : readFile(file).then(decodeLeniently)).catch(() => {
     throw new UserError("the token file cannot be read", { code: "BAD_USAGE", exitCode: 2 });
   });
 }

@@ -69,7 +69,11 @@ export function nodeMetrics(): Registry {
   watchDamaged(none);
   watchLate(async () => 0);
   createOtherArchiveMetrics(registry, () => []);
-  createCopyMetrics(registry, () => []);
+  createCopyMetrics(
+    registry,
+    () => [],
+    () => true,
+  );
   createGroupMetrics(registry, () => []);
   createProblemMetrics(registry, { polled: async () => [] });
   createSearchMetrics(registry);

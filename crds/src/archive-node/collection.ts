@@ -49,7 +49,7 @@ export const collectionName = (id: string, field: string, description: string) =
 
 export const embargo = duration({
   description:
-    "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`.",
+    "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. Write months as days: with `6m`, the collection is private.",
   absent: "None.",
 });
 

@@ -2,12 +2,14 @@
 import {
   captureOptions,
   crawlLimits,
+  encoding,
   excludedUrls,
   headers,
   hostLimits,
   ignoreRobots,
   interact,
   politeness,
+  publish,
   readOnlyPosts,
   scope,
   steps,
@@ -87,6 +89,7 @@ export const crawl = mapList(
             "ConfigMap whose key `seeds` has additional URLs, one per line. Compress long lists with gzip: a ConfigMap holds 1 MiB.",
           absent: "Only `seeds`.",
         }),
+        encoding,
         headers,
         userAgent,
         contact: string(
@@ -120,6 +123,7 @@ export const crawl = mapList(
             "Login that was saved by `archive-node session` or on the archive's page `/crawls/sessions`. The crawl waits for it.",
           absent: "The crawl is not logged in.",
         }),
+        publish,
         share: enumOf(
           {
             description:

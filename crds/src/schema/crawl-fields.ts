@@ -126,6 +126,19 @@ export const interact = boolean({
   absent: "true.",
 });
 
+export const encoding = string(
+  {
+    description: "Of lists of seeds that are not UTF-8 and have no byte order mark, such as `windows-1252`.",
+    absent: "Such a list is refused.",
+  },
+  { minLength: 1, maxLength: 40 },
+);
+
+export const publish = boolean({
+  description: "Stores what a login, a password or a secret header shows in a collection that is not Private.",
+  absent: "In such a collection, the captures wait on trial, and a campaign does not run.",
+});
+
 export const readOnlyPosts = set(
   {
     description: "URLs at which a POST only reads, so that controls may send it. Never passed to other archives.",

@@ -3,7 +3,7 @@ import { specProblem } from "@archivestream/crds";
 import type { SourceConfig, UserValues } from "@archivestream/node/contract";
 import type { Draft, Valued } from "./draft.ts";
 import { exportSites } from "./sites.ts";
-import { durationOf, looksSecret, objectName, quantityOf, setOf, unlessEmpty } from "./values.ts";
+import { embargoOf, looksSecret, objectName, quantityOf, setOf, unlessEmpty } from "./values.ts";
 
 /** Where the operator mounts the claims and Secrets of `spec.allowInBrowser`. */
 const VOLUME = /^\/etc\/archive-node\/allowed\/volumes\/([^/]+)\/*(.*)$/s;
@@ -26,7 +26,7 @@ export function rulesOf<R extends Partial<UserValues["collections"]>>(rules: R) 
   const { embargoSeconds, exclude, visibilityRules, ...others } = rules;
   return {
     ...others,
-    embargo: durationOf(embargoSeconds || undefined),
+    embargo: embargoOf(embargoSeconds || undefined),
     exclude: exclude?.length ? exclude : undefined,
     visibilityRules: visibilityRules?.length ? visibilityRules : undefined,
   };

@@ -207,7 +207,7 @@ test("a mirror and a policy select only this archive and their peers", () => {
       nodeName,
       mirror: {
         ...{ ...mirror, peerRef: { name: peer?.metadata.name }, from: "2014-05", to: "2015-12-31" },
-        rules: { access: "Private", embargo: "1m" },
+        rules: { access: "Private", embargo: "60s" },
       },
     },
     { nodeName, peerSelector: { matchExpressions }, interval: "5m", limits: { dailyQuota: "1Gi" } },
@@ -287,7 +287,7 @@ test("site records are exported with the allowance to crawl, but with no wider o
   expect(leftOut).toMatch(/c\.example.*allowInCrawls\.networks.*\n.*d\.example.*ignoreRobots/);
 });
 
-test("a site that continues elsewhere is exported, and only its relation is left out", () => {
+test("a site that continues elsewhere is exported without its relation, which the archive keeps", () => {
   const continuesAt = { address: "c.example", collection: "secret" };
   const { objects, manifests, leftOut } = exported([
     news(),
@@ -298,7 +298,7 @@ test("a site that continues elsewhere is exported, and only its relation is left
     sites: [{ host: "a.example", title: "A" }],
     siteRecords: [{ address: "b.example", creator: "B", frequency: "Weekly" }],
   });
-  expect(leftOut).toMatch(/"continues at" of the site "news\/a\.example".*\n.*b\.example/);
+  expect(leftOut).not.toContain("example");
   expect(manifests).not.toMatch(/c\.example|continuesAt/);
 });
 

@@ -17,7 +17,6 @@ const MAX_ITEMS = { sites: 256, siteRecords: 1_000 } as const;
  * together, the operator closes the largest collection.
  */
 const MAX_BYTES = { object: 192 * 1024, archive: 384 * 1024 } as const;
-const NO_RELATION = "no ArchiveCollection can hold it; to keep it in effect, remove this site from the manifest";
 
 interface ExportedSites {
   readonly lists: { readonly [L in keyof typeof MAX_ITEMS]: readonly object[] | undefined };
@@ -57,7 +56,6 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
       room -= sizeOf(item);
     } else for (const part of parts) draft.omit(part, `no ArchiveCollection can hold it: ${problem}`);
   }
-  draft.omissions.push(...exported.flatMap(omittedRelation));
   const has = (field: keyof SiteCareSetting) => exported.some(({ value }) => field in value);
   return {
     lists: { sites: setOf(lists.sites), siteRecords: setOf(lists.siteRecords) },
@@ -67,9 +65,7 @@ export function exportSites(draft: Draft, core: { readonly collectionName: strin
   };
 }
 
-const omittedRelation = ({ key, value }: { readonly key: string; readonly value: object }): readonly string[] =>
-  "continuesAt" in value ? [`"continues at" of the site ${JSON.stringify(key)}: ${NO_RELATION}`] : [];
-
+/** The archive keeps it, also when a manifest declares the site. */
 function withoutRelation(record: SiteCareSetting & { readonly continuesAt?: object }): SiteCareSetting {
   const { continuesAt: _continuesAt, ...others } = record;
   return others;

@@ -1,6 +1,6 @@
 /** Writes the values of an archive in the forms of Kubernetes, without rounding. Pure. */
 import { createHash } from "node:crypto";
-import { durationText } from "@archivestream/node/contract";
+import { durationText, hasBareMinutes } from "@archivestream/node/contract";
 
 const MAX_NAME_CHARS = 63;
 const HASH_CHARS = 8;
@@ -15,6 +15,12 @@ export function objectName(...parts: readonly string[]): string {
 
 export function durationOf(seconds: number | undefined): string | undefined {
   return seconds === undefined ? undefined : durationText(seconds * 1_000);
+}
+
+/** An embargo with the unit `m` would keep its collection private. */
+export function embargoOf(seconds: number | undefined): string | undefined {
+  const text = durationOf(seconds);
+  return text !== undefined && hasBareMinutes(text) ? `${seconds}s` : text;
 }
 
 const SIZE_UNITS = Object.entries({ Ti: 2 ** 40, T: 1e12, Gi: 2 ** 30, G: 1e9, Mi: 2 ** 20, M: 1e6, Ki: 2 ** 10 });

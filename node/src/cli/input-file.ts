@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { decodeSavedText } from "../contract/input/saved-text.ts";
+import { decodeSavedText, evidentEncoding } from "../contract/input/saved-text.ts";
 import { StartError } from "../platform/config/errors.ts";
 
 /** @param file - `-` for standard input. @throws {StartError} `BAD_USAGE` */
@@ -12,7 +12,13 @@ export function readInput(file: string): Promise<Buffer> {
   });
 }
 
-/** The same for text, in any common encoding. */
+export const ENCODING_OPTION = {
+  "--encoding NAME": "Of a list that is not UTF-8 and has no byte order mark, such as `windows-1252`.",
+} as const;
+
+/** The same for text. */
 export async function readInputText(file: string): Promise<string> {
-  return decodeSavedText(await readInput(file));
+  const bytes = await readInput(file);
+  if (evidentEncoding(bytes) !== undefined) return decodeSavedText(bytes);
+  throw new StartError("BAD_USAGE", { reason: `${file} is not UTF-8: save it in that encoding` });
 }

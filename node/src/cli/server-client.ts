@@ -9,6 +9,7 @@ import { type ConnectionOptions, checkServerIdentity, setDefaultCACertificates, 
 import { type Client, createClient } from "../client/client.ts";
 import type { Fetch } from "../client/connection.ts";
 import { messageOf } from "../contract/coded-error.ts";
+import { decodeLeniently } from "../contract/input/saved-text.ts";
 import type { Operations } from "../features/operations.ts";
 import { parseBoolean } from "../platform/config/boolean-input.ts";
 import { commandVariables, outgoingVariables } from "../platform/config/env.ts";
@@ -18,7 +19,7 @@ import { isLocal, parseNoProxy } from "../platform/outgoing/no-proxy.ts";
 import { readProxyCredentials } from "../platform/outgoing/outgoing-settings.ts";
 import { parseProxyUrl } from "../platform/outgoing/proxy-address.ts";
 import { withUserAgent } from "../platform/outgoing/user-agent.ts";
-import { readInputText } from "./input-file.ts";
+import { readInput, readInputText } from "./input-file.ts";
 
 export interface Server {
   readonly url: string;
@@ -78,7 +79,7 @@ async function tokenOf(option: string | undefined): Promise<string> {
 async function trustIn(caFile: string | undefined): Promise<ConnectionOptions> {
   try {
     if (caFile === undefined) return await trustedAuthorities();
-    const ca = await readInputText(caFile);
+    const ca = decodeLeniently(await readInput(caFile));
     const { raw } = new X509Certificate(ca);
     return {
       ca,

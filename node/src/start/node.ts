@@ -18,6 +18,7 @@ import { type Logger, withPeerNames } from "../platform/observability/logging.ts
 import type { PublicAppOptions } from "./apps/public-app.ts";
 import { openBase } from "./base.ts";
 import { ControlServer } from "./control/control-server.ts";
+import { removeReplacedEntries } from "./operator-settings/replaced-entries.ts";
 import { addCopies, type WithCopies } from "./primary/copies.ts";
 import { addFeatures } from "./primary/features.ts";
 import { addGroups } from "./primary/groups.ts";
@@ -127,6 +128,7 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
     features.attestations.components.record,
     importFormerPromises(dataFiles(config.dataDir).wanted, services.edits, logger),
     node.changes,
+    removeReplacedEntries({ services, ownIds: node.ownIds, logger }),
   ];
 
   // The listeners open before this archive contacts its peers, because it tells them the addresses that it listens on.

@@ -1,10 +1,13 @@
 /** Converts `spec.mirror` of a SyncPolicy to an entry of the settings model. Pure. */
+
 import type { SyncPolicy } from "@archivestream/crds";
 import {
+  bareMinutesIn,
   CLOSED_RULES,
   dateProblemText,
   entryProblem,
   type MirrorSetting,
+  minutesAdvice,
   parseBounds,
 } from "@archivestream/node/contract";
 import { durationMs } from "../cluster/duration.ts";
@@ -36,7 +39,9 @@ export function resolveMirror(mirror: MirrorSpec, { limits, suspend }: Spec): Re
     ...given("rules", mirror.rules && rulesOf(mirror.rules)),
   };
   const stopped = { ...restricted, suspend: true };
-  const ofRules = entryProblem("mirrors", { ...restricted, peer: ANY_PEER });
+  const age = bareMinutesIn(mirror.rules ?? {});
+  const ambiguous = age === undefined ? undefined : { path: "/rules", problem: minutesAdvice(age) };
+  const ofRules = entryProblem("mirrors", { ...restricted, peer: ANY_PEER }) ?? ambiguous;
   if (ofRules !== undefined)
     return {
       entry: { ...stopped, rules: CLOSED_RULES },

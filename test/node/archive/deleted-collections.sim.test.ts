@@ -35,7 +35,8 @@ test("a deletion needs the name, frees what no other collection has, and continu
   await waitUntil("the file of the crashed deletion to go", async () => !(await isStored(dir.path, left)), SOON);
   const person = await logIn(node);
   const create = () => person.send("/collection", "/collection", { name: "news", new: "true", access: "Public" });
-  const remove = (name: string, confirm = name) => person.send("/collection", "/collection/delete", { name, confirm, trash: "false" });
+  const remove = (name: string, confirm = name) =>
+    person.send("/collection", "/collection/delete", { name, confirm, trash: "false" });
   expect(await remove("default")).toBe(400);
   expect(await create()).toBe(303);
   await archive.upload(both.bytes);

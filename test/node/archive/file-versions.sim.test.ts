@@ -31,7 +31,13 @@ afterAll(() => cleanUp.disposeAsync());
 
 test("a peer's request for a replaced file is accepted only once the longer one is withdrawn", async () => {
   await partner.upload("default", asked);
-  await partner.place.ask("withdraw", { collection: "default", hash: asked.sha256, reason: "privacy", askPeers: true, erase: true });
+  await partner.place.ask("withdraw", {
+    collection: "default",
+    hash: asked.sha256,
+    reason: "privacy",
+    askPeers: true,
+    erase: true,
+  });
   expect(await partner.place.ask("withdrawal-request-list-sent", {})).toHaveLength(1);
   const { request, answer } = await partner.until("the response", async () => {
     await partner.place.ask("withdrawal-request-refresh", {});

@@ -41,7 +41,13 @@ async function claim(shorter: SampleFile, longer: SampleFile, collection = "defa
 /** @returns a function that accepts the partner's request */
 async function requested(asked: SampleFile) {
   await partner.upload("default", asked);
-  await partner.place.ask("withdraw", { collection: "default", hash: asked.sha256, reason: "privacy", askPeers: true, erase: true });
+  await partner.place.ask("withdraw", {
+    collection: "default",
+    hash: asked.sha256,
+    reason: "privacy",
+    askPeers: true,
+    erase: true,
+  });
   const { request } = await library.until("the request", async () => {
     await partner.place.ask("withdrawal-request-refresh", {});
     return (await library.place.ask("withdrawal-request-list", {})).find((one) => one.request.file === asked.sha256);
@@ -88,7 +94,9 @@ test("the page names the other file beforehand, and does not return to the list 
   await library.upload("default", short, long);
   const [user, path] = [await library.user(), `/withdraw?collection=default&hash=${long.sha256}`];
   expect((await user.get(path)).text).toContain(`“${short.word}.warc.gz” at default/${short.sha256} still shows`);
-  expect(await user.send(path, "/withdraw", { collection: "default", hash: long.sha256, reason: "privacy", trash: "false" })).toBe(200);
+  expect(
+    await user.send(path, "/withdraw", { collection: "default", hash: long.sha256, reason: "privacy", trash: "false" }),
+  ).toBe(200);
 });
 
 test.each(["held", "erased"])(
@@ -178,7 +186,14 @@ test("the preview names a shorter version that stays, because it came after the 
   await othersAfter(long);
   await library.upload("default", short);
   await claim(short, long);
-  const { stdout } = await runCommandInProcess("withdraw", long.sha256, "--erase", "--dry-run", "--data", library.place.dataDir);
+  const { stdout } = await runCommandInProcess(
+    "withdraw",
+    long.sha256,
+    "--erase",
+    "--dry-run",
+    "--data",
+    library.place.dataDir,
+  );
   expect(stdout).toContain(`default/${short.sha256} still shows`);
   expect(await othersAfter(long)).toBe(`default/${short.sha256}`);
 });
@@ -229,7 +244,13 @@ test("after a rebuild, a request for an erased file waits for a decision, unless
   expect(await noteOn(erased)).toContain("Other files may still show");
   await partner.upload("default", hidden, never);
   for (const { sha256: hash } of [hidden, never]) {
-    await partner.place.ask("withdraw", { collection: "default", hash, reason: "privacy", askPeers: true, erase: true });
+    await partner.place.ask("withdraw", {
+      collection: "default",
+      hash,
+      reason: "privacy",
+      askPeers: true,
+      erase: true,
+    });
     const answer = await partner.until("the response", async () => {
       await partner.place.ask("withdrawal-request-refresh", {});
       return (await partner.place.ask("withdrawal-request-list-sent", {})).find(({ request }) => request.file === hash)

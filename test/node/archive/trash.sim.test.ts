@@ -591,7 +591,10 @@ test(
     const curator = node.archive.withToken(await sendNodeCommand(node.dataDir, "token-create", grant));
     const notes = async (api: NodeArchive, operation: string) => {
       const input = { collection: "news", hash: first.sha256 };
-      const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, { ...input, ...(operation === "withdraw" && { erase: true }) });
+      const { json } = await api.send("POST", `${OPERATIONS_PATH}/${operation}${PREVIEW_SUFFIX}`, {
+        ...input,
+        ...(operation === "withdraw" && { erase: true }),
+      });
       return (json as { result: { notes: unknown[] } }).result.notes;
     };
     expect.soft(await notes(curator, "withdraw")).toContainEqual({ code: "bytes-remain", subject: "own" });

@@ -64,9 +64,9 @@ test("the files of a private collection stay closed when it is no longer declare
         redirect: "manual",
       });
     await post("/collection", { name: "staff", access: "Public" });
-    expect(await (await post("/collection/delete", { name: "staff", confirm: "staff", trash: "false" })).text()).toContain(
-      "part of the configuration",
-    );
+    expect(
+      await (await post("/collection/delete", { name: "staff", confirm: "staff", trash: "false" })).text(),
+    ).toContain("part of the configuration");
     expect(await publicCollections(node)).toEqual([]);
     const isStored = async () => (await readFile(dataFiles(dir.path).journal, "utf8")).includes('"Private"');
     await waitUntil("the rules of default in the journal", isStored, { deadlineMs: 30_000 });

@@ -65,7 +65,9 @@ async function untilListed(at: SyncNode, collection: string, hash: string, isLis
 async function deleteCollection({ node, dataDir, program }: SyncNode, name: string): Promise<void> {
   if (program?.includes("9619e632") !== true)
     return void (await sendNodeCommand(dataDir, "collection-remove", { name, erase: true }));
-  expect(await (await logIn(node)).send("/collection", "/collection/delete", { name, confirm: name, trash: "false" })).toBe(303);
+  expect(
+    await (await logIn(node)).send("/collection", "/collection/delete", { name, confirm: name, trash: "false" }),
+  ).toBe(303);
 }
 
 type Write = WithdrawalKind["write"];
@@ -76,7 +78,8 @@ const takenDown: Write = ({ archive, hash }) => archive.ask("withdraw", { collec
 const trashed: Write = ({ archive, hash }) => archive.ask("withdraw", { collection, hash, trash: true });
 const erased: Write = ({ archive, hash }) => vi.waitFor(() => expect(isStored(archive, hash)).toBe(false), PATIENTLY);
 const unlisted: Write = ({ archive, name, hash }) => untilListed(archive, name, hash, false);
-const ownerTakesDown: Write = ({ partner, name, hash }) => partner.ask("withdraw", { collection: name, hash, erase: true });
+const ownerTakesDown: Write = ({ partner, name, hash }) =>
+  partner.ask("withdraw", { collection: name, hash, erase: true });
 const pageOf = ({ urls }: SampleFile) => ({ address: urls[0] ?? "", reason: "asked for", tellReaders: true });
 
 const inOwnCollection: Write = async ({ archive, name, file }) => {

@@ -131,7 +131,8 @@ test("the command works on the folder of a running and of a stopped node, and re
   await using dir = await tempDir("withdrawn");
   const first = sampleFile({ name: "running", pages: 2 });
   const second = sampleFile({ name: "stopped", pages: 2 });
-  const command = (hash: string, ...more: string[]) => runNodeCommand("withdraw", hash, "--erase", "--data", dir.path, ...more);
+  const command = (hash: string, ...more: string[]) =>
+    runNodeCommand("withdraw", hash, "--erase", "--data", dir.path, ...more);
   {
     await using node = await startTestNode({ dataDir: dir.path });
     await using archive = new NodeArchive(node);

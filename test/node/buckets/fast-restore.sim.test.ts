@@ -99,7 +99,8 @@ test("a snapshot that is newer than the backup adds nothing, and later files can
   const { archive, place, proxy, lose, expectShown, unknown, problems, ...steps } = await backedUp(stack);
   await steps.upload(late, secret);
   await steps.hidePage(late);
-  for (const { sha256: hash } of [secret, moss]) await place.ask("withdraw", { collection: "default", hash, erase: true });
+  for (const { sha256: hash } of [secret, moss])
+    await place.ask("withdraw", { collection: "default", hash, erase: true });
   const key = `warcs/${archive.id}/${secret.sha256}`;
   await lose({ meanwhile: () => steps.put(key, secret.bytes) });
   expect(await unknown()).toEqual([late.sha256]);

@@ -103,7 +103,9 @@ test("a collection that an archive deletes after it has lost its volume keeps it
   const api = await member.start();
   await addCollection();
   const person = await logIn({ ...member.place.node, webUrl: member.webUrl });
-  expect(await person.send("/collection", "/collection/delete", { name: "news", confirm: "news", trash: "false" })).toBe(303);
+  expect(
+    await person.send("/collection", "/collection/delete", { name: "news", confirm: "news", trash: "false" }),
+  ).toBe(303);
   await api.upload(later.bytes);
   await block(member);
 

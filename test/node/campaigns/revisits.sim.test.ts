@@ -23,7 +23,8 @@ async function firstRun(cleanUp: AsyncDisposableStack, access: "Public" | "Priva
   const changes = {
     "no change": async () => {},
     "an erasure": async () => {
-      for (const hash of await owner.api.hashes(collection)) await owner.place.ask("withdraw", { collection, hash, erase: true });
+      for (const hash of await owner.api.hashes(collection))
+        await owner.place.ask("withdraw", { collection, hash, erase: true });
     },
     "a withdrawal": () => owner.place.ask("withdraw-page", { collection, address: seed, to: now(), reason: "order" }),
     "an exclusion": () => owner.declare({ name: collection, access, exclude: [`${seed}two`] }),

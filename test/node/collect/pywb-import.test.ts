@@ -1,4 +1,5 @@
 /** What `archive-node import pywb` writes for installations that are unusual or broken. `test/interop` compares with pywb. */
+
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -6,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { readConfigFile } from "../../../node/src/platform/config/config-file.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
+import { gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { writeFiles } from "../../testkit/servers/pywb-installation.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 
@@ -16,7 +18,7 @@ const indexLine = (name: string) =>
 const containing = (text: string): unknown => expect.stringContaining(text);
 const rule = (key: string, access: string) => `${key} - {"access": "${access}"}\n`;
 const collectionIn = (folder: string): Files => ({
-  [`${folder}/archive/a.warc.gz`]: "the import reads no archive files",
+  [`${folder}/archive/a.warc.gz`]: "a file without records",
   [`${folder}/indexes/index.cdxj`]: indexLine("a.warc.gz"),
 });
 const NEWS = collectionIn("collections/news");
@@ -246,7 +248,8 @@ test("remote files become URLs, and remote indexes are reported without their pa
     "collections/news/indexes/more.cdxj": indexLine("far away.warc.gz"),
     "config.yaml": `locales: [de]\narchive_paths: [archive, "https://store.example.org/{coll}/"]\ncollections:\n  ia: memento+https://me:secret@archive.example.org/web/\n`,
   });
-  const { stdout, sources, collections } = await imported();
+  expect(await imported()).toMatchObject({ stdout: containing("--all-files"), collections: [{ access: "Private" }] });
+  const { stdout, sources, collections } = await imported("--all-files", "--access", "Public");
   expect(sources[1]).toMatchObject({
     inPlace: true,
     from: { urls: ["https://store.example.org/news/far%20away.warc.gz"] },
@@ -329,7 +332,7 @@ test("a path index gives folders and URLs, and files without a location are name
     ].join("\r\n"),
     ...{ "one/renamed.warc.gz": "a", "one/below/b.warc.gz": "b", "dark/dark.warc.gz": "in no index" },
   });
-  expect(await imported("--pywb-path", "/srv/pywb")).toMatchObject({
+  expect(await imported("--pywb-path", "/srv/pywb", "--all-files")).toMatchObject({
     stdout: containing("are left out: s3://bucket/d.warc.gz, e.warc.gz"),
     collections: [{ access: "Public" }],
     sources: [{ from: { folder: join(folder, "one") } }, { from: { urls: ["https://store.example.org/c.warc.gz"] } }],
@@ -350,4 +353,29 @@ test("many folders of a path index are joined, unless that adds files, and other
   });
   await writeFiles(folder, { "store/b/11/x.warc.gz": "in no index" });
   expect(await imported()).toMatchObject({ stdout: containing("11/x.warc.gz"), collections: [{ access: "Private" }] });
+});
+
+test("captures that were removed from the index stay hidden", async () => {
+  const record = (path: string, year: number) =>
+    warcRecord({
+      uri: `http://example.org/${path}`,
+      date: `${year}-01-01T00:00:00Z`,
+      block: httpResponse({ body: path }),
+    });
+  const { imported } = await installation({
+    ...NEWS,
+    "collections/news/archive/a.warc.gz": gzipEach([
+      record("", 2014),
+      record("", 2015),
+      record("ann smith", 2014),
+      record("bob", 2016),
+    ]),
+    "collections/news/indexes/old.cdx":
+      " CDX N b a m s k r V g\norg,example)/bob 20160101000000 http://example.org/bob - 200 - - 0 a.warc.gz\n",
+  });
+  const visibilityRules = [
+    "exclude http://example.org/ exact from=20150101000000 to=20150101000000",
+    "exclude http://example.org/ann%20smith exact",
+  ];
+  expect(await imported()).toMatchObject({ exitCode: 0, collections: [{ access: "Public", visibilityRules }] });
 });

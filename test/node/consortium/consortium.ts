@@ -258,7 +258,7 @@ export class Consortium implements AsyncDisposable {
           : [...(mayHold.has(file) ? [200] : []), ...(mayBeHidden ? [409] : []), 201],
       },
       "withdraw-file": {
-        path: `warcs/${sha256}`,
+        path: `warcs/${sha256}?erase=true`,
         options: { method: "DELETE" },
         allowed: [202, 204, ...(mustHold.has(file) && !mayBeHidden ? [] : [404])],
       },

@@ -155,7 +155,7 @@ test("the pages take a spreadsheet, and hand its gaps to the form for a campaign
     return fetch(`${here.node.webUrl}${path}`, { method: "POST", headers, body });
   };
   const table = "\ufeffName\tURL\r\nTown\ttown.org\r\nShop\tshop.town.org\r\nMuseum\tnobody.org\r\nOdd\t<b>none\r\n";
-  const { url } = await post("/coverage", { file: new Blob([Buffer.from(table, "utf16le")]) });
+  const { url } = await post("/coverage", { file: new Blob([Buffer.from(table, "utf16le")]), encoding: "utf-16le" });
   const id = new URL(url).searchParams.get("id") ?? "";
   const shows = async () => (await user.get(`/coverage/results?id=${id}&since=2020`)).text;
   await here.until("the results", async () => (await shows()).includes("Make a campaign of 2 gaps"));

@@ -64,6 +64,14 @@ test("a dark copy is closed on every member of the custodian", { tags: "full", t
   const crawl = { seed: `${owner.webUrl}/`, collection: "dark" };
   await expect(sendNodeCommand(primary.dataDir, "crawl-start", crawl)).rejects.toThrow("mirror");
   await members.places[0]?.end();
-  const stopped = await runCommandInProcess("withdraw", file.sha256, "--erase", "--collection", "dark", "--data", primary.dataDir);
+  const stopped = await runCommandInProcess(
+    "withdraw",
+    file.sha256,
+    "--erase",
+    "--collection",
+    "dark",
+    "--data",
+    primary.dataDir,
+  );
   expect(stopped.stderr).toContain("is a mirror");
 });

@@ -89,7 +89,7 @@ afterAll(async () => {
 test("custody is refused for a stranger, with decreasing numbers, and from an outdated form", SLOW, async () => {
   const before = await entryAt(owner);
   expect(await send("/collection/custody", { name: "papers", [`custodian-${"a".repeat(64)}`]: "on" })).toBe(400);
-  expect(await send("/collection/custody", { name: "papers", opened: "outdated" })).toBe(409);
+  expect(await send("/collection/custody", { name: "papers", opened: "", minCopies: "2" })).toBe(409);
   await expect(owner.ask("collection-set", { name: "papers", fields: { maxCopies: "2" } })).rejects.toThrow("decrease");
   expect(await entryAt(owner)).toEqual(before);
   expect((await user.get("/collection?name=papers")).text).toContain("administrators of a custodian can read");

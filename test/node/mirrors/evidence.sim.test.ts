@@ -118,7 +118,9 @@ test("the owner fetches or withdraws the files that a deleted campaign left behi
   const [user, page] = [await owner.user(), "/copies?collection=vote"];
   expect((await user.get(page)).text).toContain("This archive lacks the file");
   expect(await user.send(page, "/copies-fetch", { collection: "vote", hash: wanted })).toBe(303);
-  expect(await user.send(page, "/withdraw", { collection: "vote", hash: unwanted, reason: "partial", trash: "false" })).toBe(303);
+  expect(
+    await user.send(page, "/withdraw", { collection: "vote", hash: unwanted, reason: "partial", trash: "false" }),
+  ).toBe(303);
   await untilMap("vote", { summary: { state: "Enough", files: 1 } });
 
   const unknown = "0".repeat(64);

@@ -64,7 +64,9 @@ test("a withdrawal hides the file for good, and says that its bytes remain", asy
   const page = await (await owner.user()).get(`/withdraw?collection=city&hash=${secret.sha256}`);
   expect(page.text).toContain("Its bytes remain at the source old");
   expect(page.text).not.toContain("The file is deleted");
-  expect((await command("withdraw", secret.sha256, "--erase", "--collection", "city")).stdout).toContain("remain at source old");
+  expect((await command("withdraw", secret.sha256, "--erase", "--collection", "city")).stdout).toContain(
+    "remain at source old",
+  );
   expect(await folder.fingerprint()).toEqual(before);
   // As a new file, so that it is read again.
   await folder.put(secret);
@@ -120,9 +122,13 @@ test("deleting the collection deletes the copies, and nothing at the source", as
   expect(await infoOf(late)).toMatchObject({ inPlaceAt: "old" });
   const before = await folder.fingerprint();
   const user = await owner.user();
-  expect(await user.send("/collection/delete?name=city", "/collection/delete", { name: "city", confirm: "city", trash: "false" })).toBe(
-    303,
-  );
+  expect(
+    await user.send("/collection/delete?name=city", "/collection/delete", {
+      name: "city",
+      confirm: "city",
+      trash: "false",
+    }),
+  ).toBe(303);
   await owner.until("the deletion", async () => {
     const { inPlace } = await owner.place.ask("source-show", { name: "old" });
     return inPlace?.files === 0 && !(await owner.stores(kept));

@@ -139,7 +139,13 @@ describe("a recovery does not show a page that was taken down while only erased 
     await mirrored(owner, holder, "news", fern, moss);
     await remove(owner, "news", fern, moss);
     await holder.upload("default", moss);
-    await holder.place.ask("withdraw", { collection: "default", hash: moss.sha256, reason: "a", askPeers: true, erase: true });
+    await holder.place.ask("withdraw", {
+      collection: "default",
+      hash: moss.sha256,
+      reason: "a",
+      askPeers: true,
+      erase: true,
+    });
     await acceptRequest(owner, holder);
     expect(await owner.place.ask("collection-recover", { name: "news" })).toEqual({ withdrawnFiles: 1 });
   });

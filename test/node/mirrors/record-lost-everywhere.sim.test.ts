@@ -19,7 +19,8 @@ const file = sampleFile({ name: "town", pages: 1 });
 const [page = ""] = file.urls;
 
 const RESTRICTIONS = {
-  takedown: (owner: MirrorArchive) => owner.place.ask("withdraw", { collection: "town", hash: file.sha256, erase: true }),
+  takedown: (owner: MirrorArchive) =>
+    owner.place.ask("withdraw", { collection: "town", hash: file.sha256, erase: true }),
   exclusion: (owner: MirrorArchive) => owner.saveCollection("town", { exclude: page }),
 };
 

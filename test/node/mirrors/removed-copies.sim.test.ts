@@ -266,6 +266,14 @@ test("removals without a preview: a consent in advance, and a stopped node", SLO
 
   const { dataDir } = owner.node;
   await owner.stop();
-  const { stderr } = await runCommandInProcess("withdraw", kept.sha256, "--erase", "--collection", "news", "--data", dataDir);
+  const { stderr } = await runCommandInProcess(
+    "withdraw",
+    kept.sha256,
+    "--erase",
+    "--collection",
+    "news",
+    "--data",
+    dataDir,
+  );
   expect(stderr).toContain("promised and last copies were not checked");
 });

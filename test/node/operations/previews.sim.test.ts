@@ -119,8 +119,8 @@ test("a preview counts what becomes visible for each audience, without what stay
   expect(await shown({ access: "Private", embargoSeconds: 86_400 })).toEqual({});
   expect(await shown({ networks: ["192.0.2.0/24"] })).toEqual({ networks: 2 });
   expect(await shown({ access: "Federation", exclude: [] })).toEqual({ "trusted-peers": 4, users: 2 });
-  const { notes } = await preview("collection-save", { name, custodians: [holder.id], embargoSeconds: 360 });
-  expect(notes.map(({ code }) => code)).toEqual(expect.arrayContaining(["new-custodian", "age-in-minutes"]));
+  const { notes } = await preview("collection-save", { name, custodians: [holder.id] });
+  expect(notes.map(({ code }) => code)).toEqual(expect.arrayContaining(["new-custodian"]));
   const change = { name, access: "Public" } as const;
   expect(effectsText((await preview("collection-set", change)) as Effects)).toContain(
     "This makes 2 captures of opened visible to everyone.",
@@ -171,7 +171,12 @@ test("a page withdrawal hides as many captures and breaks as many revisits as it
 test("so does a file withdrawal, except for revisits that have a second original", async () => {
   const { b, hash, size, measure } = await deduplicated("file");
   const input = { collection: "file", hash };
-  expect(await preview("withdraw", { ...input, erase: true })).toMatchObject({ captures: 2, revisits: 3, files: 1, bytes: size });
+  expect(await preview("withdraw", { ...input, erase: true })).toMatchObject({
+    captures: 2,
+    revisits: 3,
+    files: 1,
+    bytes: size,
+  });
   expect(await preview("withdraw", { ...input, trash: true })).toMatchObject({ captures: 2, canUndo: true });
   expect(await preview("collection-remove", { name: "file", trash: true })).toMatchObject({ canUndo: true });
   expect(await preview("collection-remove", { name: "file", erase: true })).toMatchObject({ canUndo: false });
@@ -214,7 +219,9 @@ test("a mirror does what the preview expects of it", async () => {
     "the counted copy",
     async () => (await owner.place.ask("copies-show", { collection: "town" })).summary.fewestCopies === 2,
   );
-  expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash, erase: true }))).toEqual(["erases town"]);
+  expect(effectsAt(holder, await preview("withdraw", { collection: "town", hash, erase: true }))).toEqual([
+    "erases town",
+  ]);
   expect(effectsAt(holder, await preview("collection-save", { name: "town", exclude: [page.address] }))).toEqual([
     "hides town",
   ]);
@@ -424,8 +431,13 @@ test("a preview refuses what the change would refuse, and names only what the ca
     days: 1,
   });
   const input = { collection: "mine", hash: file.sha256 };
-  expect((await preview("withdraw", { ...input, erase: true })).notes).toContainEqual({ code: "still-in", subject: "secret" });
-  expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", { ...input, erase: true }))).not.toContain("secret");
+  expect((await preview("withdraw", { ...input, erase: true })).notes).toContainEqual({
+    code: "still-in",
+    subject: "secret",
+  });
+  expect(JSON.stringify(await clientOf(owner, token).preview("withdraw", { ...input, erase: true }))).not.toContain(
+    "secret",
+  );
   const asking = clientOf(owner, token).preview("withdraw", { ...input, reason: "asked", askPeers: true, erase: true });
   await expect(asking).rejects.toMatchObject({ code: "role-too-low" });
 });

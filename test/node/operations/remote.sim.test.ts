@@ -154,8 +154,12 @@ test("a dry run that is not a preview is refused on every way, and changes nothi
       ]);
     }
   for (const { dataDir } of [primary, replica])
-    await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true, erase: true } as never)).rejects.toThrow("/dryRun");
-  await expect(client.call("withdraw", { ...file, erase: true }, { dryRun: true } as never)).rejects.toThrow("use preview");
+    await expect(sendNodeCommand(dataDir, "withdraw", { ...file, dryRun: true, erase: true } as never)).rejects.toThrow(
+      "/dryRun",
+    );
+  await expect(client.call("withdraw", { ...file, erase: true }, { dryRun: true } as never)).rejects.toThrow(
+    "use preview",
+  );
   await expect(client.upload("default", new Blob([Buffer.from(bytes)]), { dryRun: true } as never)).rejects.toThrow(
     "use preview",
   );

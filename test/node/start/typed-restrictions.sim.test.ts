@@ -98,12 +98,11 @@ test("an address that no release has accepted is refused with the cause", async 
   await expect(load(Buffer.from(config))).rejects.toThrow("quotation marks");
 });
 
-test("a code page is guessed except in rules, and old line ends are read", async () => {
-  const titled = configWith({ typed: "description: { title: Müller }" }).replaceAll("\n", "\r");
-  expect(await load(Buffer.from(titled, "latin1"))).toMatchObject([{}, { description: { title: "Müller" } }]);
-  const mixed = configWith({ typed: "exclude: [a.example/müller, b.example/mÃ¼ller]" });
-  const exclude = ["a.example/m\ufffdller", "b.example/müller"];
-  expect(await load(Buffer.from(mixed, "latin1"))).toMatchObject([{}, { exclude }]);
+test("a file in a code page is refused unless that concerns only comments, and old line ends are read", async () => {
+  const commented = `# Müller\n${configWith({ typed: "description: { title: Miller }" })}`.replaceAll("\n", "\r");
+  expect(await load(Buffer.from(commented, "latin1"))).toMatchObject([{}, { description: { title: "Miller" } }]);
+  for (const typed of ["description: { title: Müller }", "exclude: [a.example/müller]"])
+    await expect(load(Buffer.from(configWith({ typed }), "latin1"))).rejects.toThrow("not UTF-8");
 });
 
 test("the form refuses a mistake that cannot be corrected", async () => {

@@ -35,7 +35,8 @@ test("a consent is listed once, and only the change that was shown can be decide
   for (const { urls } of files) await holder.untilShown("kept", urls[0]);
   expect(await words(LIST)).toContain("Nothing waits");
   expect(await words("/mirror?name=kept")).toContain("of at most 1.0 MB");
-  const withdraw = (at: number) => owner.api.send("DELETE", `/api/v1/collections/news/warcs/${files[at]?.sha256}?erase=true`);
+  const withdraw = (at: number) =>
+    owner.api.send("DELETE", `/api/v1/collections/news/warcs/${files[at]?.sha256}?erase=true`);
   const stored = () => Promise.all(files.map((file) => holder.stores(file)));
 
   await withdraw(0);

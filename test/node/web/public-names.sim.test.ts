@@ -162,10 +162,11 @@ test("the settings page shows the rules that a name inherits, and lifts them", a
   expect(await node.shows("news", HIDDEN)).toBe(true);
 });
 
-test("a declared embargo of minutes applies, with a warning until it is corrected", async () => {
+test("a declared embargo with the unit m keeps the collection private until it is corrected", async () => {
   await configure({ embargo: "6m" });
-  await untilProblem("6m, which means minutes: for months, write 186d");
-  expect((await show("news")).embargoSeconds).toBe(360);
-  await configure({ embargo: "186d" });
-  await expect.poll(node.statusPage, POLL).not.toContain("means minutes");
+  await untilProblem("6m can mean months or minutes");
+  expect((await show("news")).access).toBe("Private");
+  await configure({ embargo: "360s" });
+  await expect.poll(node.statusPage, POLL).not.toContain("months or minutes");
+  expect(await show("news")).toMatchObject({ access: "Public", embargoSeconds: 360 });
 });

@@ -46,8 +46,9 @@ export async function crawlLifecycle(
   const crawls = new CrawlLifecycle({
     settings,
     store: new CrawlStore(edits, settings),
-    trials: { get: () => undefined, open: noTrials, discard: noTrials },
+    trials: { get: () => undefined, list: () => [], open: noTrials, discard: noTrials },
     collections: () => ["default"],
+    isPrivate: () => false,
     sessions: new SavedSessions({ secrets, nowMs, changed: () => {} }),
     passwords: new CrawlPasswords(new SavedSecrets(secrets, "crawl")),
     browsers: new BrowserLimit(),

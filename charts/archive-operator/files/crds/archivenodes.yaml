@@ -275,7 +275,7 @@ spec:
                         minLength: 2
                         maxLength: 32
                         pattern: ^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$
-                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. `6m` is six minutes; for six months, write `186d`. Absent: None."
+                        description: "Captures younger than this are not shown. Whole files then need the role `contributor`; at a mirror, no role suffices. Write months as days: with `6m`, the collection is private. Absent: None."
                         x-kubernetes-validations:
                           - rule: self.matches(r'^([12]?[0-9]{1,2}y)?([0-9]{1,4}w)?([0-9]{1,5}d)?([0-9]{1,5}(h|m|s|ms)){0,4}$')
                             message: "must be a duration such as 90s, 1h30m, 30d or 1y: whole numbers of y (at most 299), w (9999), d, h, m, s and ms (99999), in this order"
@@ -928,6 +928,11 @@ spec:
                               - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                 message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                                 reason: FieldValueInvalid
+                      encoding:
+                        type: string
+                        minLength: 1
+                        maxLength: 40
+                        description: "Of lists of seeds that are not UTF-8 and have no byte order mark, such as `windows-1252`. Absent: Such a list is refused."
                       headers:
                         type: object
                         maxProperties: 16
@@ -1079,6 +1084,9 @@ spec:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                             message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
                             reason: FieldValueInvalid
+                      publish:
+                        type: boolean
+                        description: "Stores what a login, a password or a secret header shows in a collection that is not Private. Absent: In such a collection, the captures wait on trial, and a campaign does not run."
                       share:
                         type: string
                         enum:

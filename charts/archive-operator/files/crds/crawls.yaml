@@ -232,6 +232,11 @@ spec:
                           - rule: self.matches(r'^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                             message: must be a name of lower-case letters, digits, - and ., with a letter or digit at both ends
                             reason: FieldValueInvalid
+                encoding:
+                  type: string
+                  minLength: 1
+                  maxLength: 40
+                  description: "Of lists of seeds that are not UTF-8 and have no byte order mark, such as `windows-1252`. Absent: Such a list is refused."
                 scope:
                   type: string
                   enum:
@@ -434,6 +439,9 @@ spec:
                     - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                       message: must be a name of lower-case letters, digits and -, with a letter or digit at both ends
                       reason: FieldValueInvalid
+                publish:
+                  type: boolean
+                  description: "Stores what a login, a password or a secret header shows in a collection that is not Private. Absent: In such a collection, the captures wait on trial, and a campaign does not run."
                 headers:
                   type: object
                   maxProperties: 16

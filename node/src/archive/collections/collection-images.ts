@@ -2,9 +2,11 @@
  * Stores the images of collections in the journal, so that read replicas, backups and a rebuild have them. An image is split into chunks
  * because journal lines are limited in size. Only its hash and type are kept in memory.
  */
+
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
 import Value from "typebox/value";
+import { withoutMetadata } from "../../contract/collections/image-metadata.ts";
 import { IMAGE_LIMITS, IMAGE_TYPES, type ImageType } from "../../contract/collections/raster-image.ts";
 import type { CachedEdits, EditService, NewEdit } from "../edits/edits.ts";
 
@@ -27,6 +29,8 @@ const StoredImage = Type.Object({
 export class CollectionImages {
   readonly #edits: Pick<EditService, "write" | "get">;
   readonly #images: CachedEdits;
+  /** By collection: the hash of its image, if that is known to have no metadata. */
+  readonly #checked = new Map<string, string>();
 
   /** @param edits - of an archive that has not started */
   constructor(edits: Pick<EditService, "write" | "get" | "cached">) {
@@ -57,6 +61,17 @@ export class CollectionImages {
       bytes.toString("base64", index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES),
     );
     await this.#write(collection, { type, hash: hashOf(bytes), chunks: chunks.length }, chunks, author);
+  }
+
+  /** For an image that an earlier release, a backup or a holder has brought. @throws {StorageError} */
+  async removeMetadata(collection: string, signal: AbortSignal): Promise<void> {
+    const hash = this.hashOf(collection);
+    if (hash === undefined || this.#checked.get(collection) === hash) return;
+    const image = await this.read(collection, signal);
+    if (image === undefined || this.hashOf(collection) !== hash) return;
+    const bytes = withoutMetadata(image.type, image.bytes);
+    if (!bytes.equals(image.bytes)) await this.save(collection, { ...image, bytes }, "");
+    this.#checked.set(collection, hashOf(bytes));
   }
 
   /** @throws {StorageError} */

@@ -6,12 +6,15 @@
  * - The restrictions of a collection in the configuration file are added to the entry that would take its place without it.
  * - The entry of users is removed once the operator declares their collection.
  * - Declared public names and changes of declared descriptions are stored.
+ * - Images lose their metadata.
  */
+
 import type { Component } from "../../platform/lifecycle/component.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { ArchiveServices, WithdrawalService } from "../archive.ts";
+import { COLLECTION_IMAGE } from "./collection-images.ts";
 import { DESCRIPTION } from "./collection-list.ts";
 import { PUBLIC_NAME } from "./public-names.ts";
 
@@ -44,7 +47,7 @@ export class CollectionUpkeep extends BackgroundTask implements Component {
   override async start(): Promise<void> {
     const { settings, edits } = this.#parts.services;
     const wake = (): void => this.#changed.resolve();
-    for (const kind of [PUBLIC_NAME, DESCRIPTION]) edits.cached(kind).onChange(wake);
+    for (const kind of [PUBLIC_NAME, DESCRIPTION, COLLECTION_IMAGE]) edits.cached(kind).onChange(wake);
     settings.onChange("mirrors", wake);
     settings.onChange("collections", () => {
       wake();
@@ -76,6 +79,7 @@ export class CollectionUpkeep extends BackgroundTask implements Component {
     await collectionList.removeReplaced();
     await collectionList.publicNames.claimDeclared(async (name) => (await this.#filesOf(name, signal)).length > 0);
     await collectionList.followDeclaredDescriptions();
+    for (const { name } of collectionList.own()) await collectionList.images.removeMetadata(name, signal);
     const unprotected = collectionList.unprotected();
     for (const name of unprotected) {
       if ((await this.#filesOf(name, signal)).length > 0) await collectionList.protect(name);

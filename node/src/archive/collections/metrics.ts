@@ -6,6 +6,28 @@ const MAX_NAMED = 100;
 /** No collection can have this name. */
 const OTHERS = "(others)";
 
+interface Sample extends Pick<CollectionSize, "name" | "isPublic"> {
+  readonly value: number | undefined;
+}
+
+/** Replaces the values of a gauge. The first public collections are named, and all others are combined. */
+export function setByCollection(
+  gauge: Gauge<"collection">,
+  samples: readonly Sample[],
+  combine: (one: number, other: number) => number,
+  maxNamed = Number.POSITIVE_INFINITY,
+): void {
+  const values = new Map<string, number>();
+  for (const { name, isPublic, value } of samples) {
+    if (value === undefined) continue;
+    const label = isPublic && values.size - Number(values.has(OTHERS)) < maxNamed ? name : OTHERS;
+    const before = values.get(label);
+    values.set(label, before === undefined ? value : combine(before, value));
+  }
+  gauge.reset();
+  for (const [collection, value] of values) gauge.set({ collection }, value);
+}
+
 export function createCollectionMetrics(registry: Registry, sizes: () => Promise<readonly CollectionSize[]>): void {
   const gauge = (
     name: string,
@@ -19,17 +41,9 @@ export function createCollectionMetrics(registry: Registry, sizes: () => Promise
       labelNames: ["collection"],
       registers: [registry],
       async collect() {
-        const known = (await sizes()).flatMap((size) => {
-          const value = read(size);
-          return value === undefined ? [] : { ...size, value };
-        });
-        const values = new Map<string, number>();
-        for (const { name, isPublic, value } of known.sort((one, other) => other.value - one.value)) {
-          const label = isPublic && values.size - Number(values.has(OTHERS)) < MAX_NAMED ? name : OTHERS;
-          values.set(label, combine(values.get(label) ?? 0, value));
-        }
-        this.reset();
-        for (const [collection, value] of values) this.set({ collection }, value);
+        const samples = (await sizes()).map((size) => ({ ...size, value: read(size) }));
+        samples.sort((one, other) => (other.value ?? 0) - (one.value ?? 0));
+        setByCollection(this, samples, combine, MAX_NAMED);
       },
     });
   gauge(

@@ -1,7 +1,7 @@
 /** Reports the rules that hide more or less than intended, whichever release or owner has written them. */
+import { bareMinutesIn, minutesAdvice } from "../../contract/collections/bare-minutes.ts";
 import type { CollectionRules } from "../../contract/collections/collection-rules.ts";
 import { mistypedRule } from "../../contract/settings/collections.ts";
-import { minutesWarning } from "../../model/collections/short-ages.ts";
 import type { CollectionCause } from "../../platform/lifecycle/node-state.ts";
 import type { Settings } from "../settings/settings.ts";
 
@@ -29,15 +29,15 @@ function problemOf(rules: CollectionRules): string | undefined {
   return `rule ${Number(index) + 1} of ${list} looks mistyped: ${found.advice}`;
 }
 
-const warnings = new WeakMap<object, string | undefined>();
+const ages = new WeakMap<object, string | undefined>();
 
-/** Of a mirror, only the holder's own rules count, because it cannot change the owner's. */
+/** For the rules that were stored with such an age. Of a mirror, only the holder's own rules count, because it cannot change the owner's. */
 export function shortAgeNotes(settings: Pick<Settings, "list">): readonly CollectionCause[] {
   const own = settings.list("collections").flatMap((rules) => (rules.mirror ? [] : { name: rules.name, rules }));
   return [...own, ...settings.list("mirrors")].flatMap(({ name: collection, rules }) => {
     if (rules === undefined) return [];
-    if (!warnings.has(rules)) warnings.set(rules, minutesWarning(collection, rules));
-    const cause = warnings.get(rules);
-    return cause === undefined ? [] : { collection, cause };
+    if (!ages.has(rules)) ages.set(rules, bareMinutesIn(rules));
+    const age = ages.get(rules);
+    return age === undefined ? [] : { collection, cause: `in a rule of ${collection}, ${minutesAdvice(age)}` };
   });
 }

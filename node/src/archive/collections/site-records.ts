@@ -71,6 +71,13 @@ export class SiteRecords {
     this.#settings = settings;
     this.#now = now;
     this.#access = new AccessPolicy(() => settings.list("collections"));
+    // A manifest has no field for "continues at", so a site that one begins to declare keeps what its users had set.
+    settings.derive("sites", (entries) =>
+      entries.map((entry) => {
+        const continuesAt = entry.owner === "operator" && settings.of("user", "sites")?.get(entry.key)?.continuesAt;
+        return continuesAt ? { ...entry, value: { continuesAt, ...entry.value } } : entry;
+      }),
+    );
   }
 
   get(collection: string, site: Site): SiteRecord | undefined {

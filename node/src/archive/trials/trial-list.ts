@@ -18,6 +18,8 @@ const StoredTrialSchema = Type.Object({
   startedAt: Type.String(),
   state: Type.Enum(["waiting", "keeping", "kept", "discarded"]),
   since: Type.String(),
+  /** No user has asked for it, so it does not expire. */
+  isHeld: Type.Optional(Type.Boolean()),
   result: Type.Optional(Type.Unknown()),
 });
 const isStoredTrial = lazyValidator(StoredTrialSchema);
@@ -34,7 +36,8 @@ export interface Trial extends Readonly<Static<typeof StoredTrialSchema>> {
 }
 
 /** When a waiting trial is discarded, in epoch milliseconds. */
-export const trialExpiryMs = ({ since }: Trial): number => Date.parse(since) + TRIAL_DAYS * DAY_MS;
+export const trialExpiryMs = ({ since, isHeld }: Trial): number =>
+  isHeld === true ? Number.POSITIVE_INFINITY : Date.parse(since) + TRIAL_DAYS * DAY_MS;
 
 export const newTrialId = (): string => companionName(randomBytes(8).toString("hex"));
 

@@ -63,11 +63,10 @@ export class Trials {
    *
    * @throws {TrialError} `NO_COLLECTION`
    */
-  async open(wanted: Pick<Trial, "collection" | "of" | "result">, author: string): Promise<Trial> {
-    const { collection, of, result } = wanted;
-    this.#checkParent(collection);
+  async open(wanted: Pick<Trial, "collection" | "of" | "result" | "isHeld">, author: string): Promise<Trial> {
+    this.#checkParent(wanted.collection);
     const startedAt = new Date().toISOString();
-    const trial: Trial = { id: newTrialId(), collection, of, startedAt, state: "waiting", since: now(), result };
+    const trial: Trial = { id: newTrialId(), ...wanted, startedAt, state: "waiting", since: now() };
     await this.#parts.list.save(trial, author);
     return trial;
   }

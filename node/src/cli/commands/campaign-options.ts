@@ -48,8 +48,11 @@ type TypedTerms = CrawlFields &
 
 /** An empty value restores the default. @throws {StartError} `BAD_USAGE` */
 export function termsOf(input: TypedTerms, present: OwnTerms = {}): OwnTerms {
-  const { limits, minDelayMs, session, browser } = present;
-  const { delayMs, ...options } = crawlOptionsOf(input, given({ limits, delayMs: minDelayMs, session, browser }));
+  const { limits, minDelayMs, session, publish, browser } = present;
+  const { delayMs, ...options } = crawlOptionsOf(
+    input,
+    given({ limits, delayMs: minDelayMs, session, publish, browser }),
+  );
   const changed = <T>(typed: unknown, value: T, before: T) => (typed === undefined ? before : value);
   const switched = (name: "acceptChanges" | "keepAll" | "suspend") =>
     changed(input[name], switchOf(input[name]), present[name]);

@@ -17,7 +17,7 @@ import type { CampaignStatus } from "../../protocol/campaign-status.ts";
 import { type ArchiveIo, archiveCommand, changing, partsOf, showing } from "../archive-command.ts";
 import { print, printData, warn } from "../command-io.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
-import { readInput } from "../input-file.ts";
+import { ENCODING_OPTION, readInput } from "../input-file.ts";
 import { given, oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { nameOf, optionsOf, termsOf } from "./campaign-options.ts";
@@ -33,11 +33,13 @@ const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 const SEEDS = {
   "--seeds FILE":
     "A list instead of `URL`: text, CSV, XLSX or a bookmark export, also with gzip. `-` reads standard input.",
+  ...ENCODING_OPTION,
 } as const;
 
 const OF_THIS_ARCHIVE = {
   "--capacity N": "Sites that this archive crawls at a time. Its share of the work is proportional. Default: 8.",
   "--session NAME": "Saved session that this archive uses; see `archive-node session`.",
+  "--publish BOOLEAN": "With `--session`: crawl although the collection is not private.",
 } as const;
 
 const OPTIONS = {
@@ -403,13 +405,13 @@ function changingSeeds(name: `campaign-${"add" | "remove"}-seeds`, textOf: (chan
   };
 }
 
-async function seedsOf({ url, seeds }: TypedSeeds): Promise<OperationInput<"campaign-add-seeds">["seeds"]> {
+async function seedsOf({ url, seeds, encoding }: TypedSeeds): Promise<OperationInput<"campaign-add-seeds">["seeds"]> {
   if (url.length > 0 === (seeds !== undefined)) throw badUsage("give either URLs or --seeds FILE");
   if (seeds === undefined) return [...url];
   const bytes = await readInput(seeds);
   const isSentAsIs = bytes.length < COMPRESSED_FROM_BYTES || bytes.subarray(0, 2).equals(GZIP_MAGIC);
   const sent = isSentAsIs ? bytes : await promisify(gzip)(bytes, { level: 1 });
-  if (sent.length <= SEED_LIST_BYTES) return { file: sent.toString("base64") };
+  if (sent.length <= SEED_LIST_BYTES) return { file: sent.toString("base64"), ...(encoding && { encoding }) };
   throw badUsage(`${seeds} has more than ${SEED_LIST_BYTES / 1024 ** 2} MiB after compression; add it in parts`);
 }
 

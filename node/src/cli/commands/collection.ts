@@ -147,7 +147,10 @@ export const COMMANDS: Commands = {
       "--erase": "Erase it at once, with its files, tags and description, also from the trash.",
     },
     run: ({ name, trash, erase }, io) => {
-      const remove = changing("collection-remove", () => `collection ${name} ${erase ? "deleted" : "moved to the trash"}`);
+      const remove = changing(
+        "collection-remove",
+        () => `collection ${name} ${erase ? "deleted" : "moved to the trash"}`,
+      );
       // An archive of 0.2 would erase it without `trash`.
       return remove({ name, trash: trash || !erase, ...(erase && { erase }) }, io);
     },

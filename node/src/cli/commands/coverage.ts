@@ -13,14 +13,14 @@ import {
 } from "../../features/collect/coverage/exports.ts";
 import { CHECK_SCOPES, SITE_FILTERS, START_PAGES } from "../../features/collect/coverage/limits.ts";
 import type { CheckedArchive, CheckStatus } from "../../features/collect/coverage/schemas.ts";
-import { readSiteList, type SiteList } from "../../features/collect/coverage/site-list.ts";
+import { listInUnicode, readSiteList, type SiteList } from "../../features/collect/coverage/site-list.ts";
 import { firstMoment } from "../../model/takedowns/address-in-time.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { skippedText } from "../../platform/url-lists/url-list.ts";
 import { archiveCommand } from "../archive-command.ts";
 import { jsonLine, printData, warn } from "../command-io.ts";
 import type { Commands, Input } from "../declaration.ts";
-import { readInput } from "../input-file.ts";
+import { ENCODING_OPTION, readInput } from "../input-file.ts";
 import { oneOf } from "../option-values.ts";
 import { printable } from "../printable.ts";
 import { columnsOf, tableOf } from "../table.ts";
@@ -37,6 +37,7 @@ const COVERAGE = {
     "--since DATE": "Sites with only earlier captures are `old`, and count as gaps.",
     "--show STATE":
       "`all` (default), `held`, `old`, `missing`, `unknown`, `gaps` (old and missing), or `not-held` (gaps and unknown).",
+    ...ENCODING_OPTION,
     "--csv": "Print CSV.",
     "--seeds": "Print only the addresses, as a list of seeds. `--show` then defaults to `gaps`.",
   },
@@ -57,7 +58,7 @@ export const COMMANDS: Commands = {
         call: io.call,
         archives: await otherArchiveIds(io.call, input.archive),
       };
-      const checked = await checkList(listOf(await readInput(input.file)), request, io);
+      const checked = await checkList(listOf(await readInput(input.file), input.encoding), request, io);
       await printData(io.stdout, outputOf(checked, input, io.json));
       warn(notesOf(checked.status).map(printable).join("\n"));
       return EXIT_CODES.ok;
@@ -71,9 +72,9 @@ function sinceOf(typed: string): string {
   return firstMoment(date.from);
 }
 
-function listOf(bytes: Uint8Array): SiteList {
+function listOf(bytes: Uint8Array, encoding: string | undefined): SiteList {
   try {
-    return readSiteList(bytes);
+    return readSiteList(listInUnicode(bytes, encoding));
   } catch (error) {
     throw error instanceof CoverageError ? badUsage(printable(error.message)) : error;
   }

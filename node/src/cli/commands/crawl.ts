@@ -8,10 +8,12 @@ import { CrawlError } from "../../collect/crawl/errors.ts";
 import { type ReportLine, reportLines, seedLines, trapLine } from "../../collect/crawl/report/crawl-report.ts";
 import { archivedPath } from "../../contract/collections/replay-path.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
+import { EncodingError } from "../../contract/input/saved-text.ts";
 import { CRAWL_FIELDS, withCrawlFields } from "../../contract/settings/crawl-fields.ts";
 import { continuesJunk, cutOffBy, needsBudget } from "../../model/crawls/crawl-requests.ts";
 import { badUsage, StartError } from "../../platform/config/errors.ts";
 import { shellWord } from "../../platform/shell-word.ts";
+import { inUnicode } from "../../platform/url-lists/list-encoding.ts";
 import {
   AS_SEEDS,
   asWritten,
@@ -24,7 +26,7 @@ import { type ArchiveIo, archiveCommand, changing, showing } from "../archive-co
 import { type CommandIo, redrawLine, warn } from "../command-io.ts";
 import { onNodeOrLocally } from "../data-folder.ts";
 import type { Command, Commands, Input } from "../declaration.ts";
-import { readInput } from "../input-file.ts";
+import { ENCODING_OPTION, readInput } from "../input-file.ts";
 import { given } from "../option-values.ts";
 import type { StartedCrawl } from "../stopped/stopped-crawls.ts";
 import { columnsOf, tableOf } from "../table.ts";
@@ -33,7 +35,7 @@ import { showOmissions } from "./omissions.ts";
 
 const POLL_MS = 250;
 
-type SeedSource = { readonly file: string } | { readonly url: string };
+type SeedSource = { readonly file: string; readonly encoding: string | undefined } | { readonly url: string };
 
 const CRAWL = {
   description:
@@ -43,6 +45,7 @@ const CRAWL = {
   options: {
     "--list FILE":
       "Archive the URLs in this file, up to 1,000: text, CSV, XLSX or a bookmark export. `-` reads standard input.",
+    ...ENCODING_OPTION,
     "--dry-run": "Print the URLs that are understood and what is skipped, and fetch nothing. Needs no archive.",
     "--trial": "Only the staff sees the captures, until you keep them with `archive-node trial keep`.",
     "--title TEXT": "What pages and notifications call the crawl. Default: its URLs.",
@@ -76,6 +79,7 @@ const CRAWL = {
       "Concurrent requests per host, up to 16; `--server` accepts only 1. Default: 1, and 6 for a single page.",
     "--collection NAME": "Collection in which to store the files. Default: the node's first collection.",
     "--session NAME": "Saved session to use; see `archive-node session`.",
+    "--publish": "With a login or a password: store the pages although the collection is not private.",
     "--private-networks":
       "With `--server`: allow seeds in private networks, as `--data` always does. For administrators.",
     "--proxy URL": "Proxy for this crawl instead of the node's, such as `http://proxy.example.org:3128`.",
@@ -247,18 +251,19 @@ function reportOf(status: CrawlStatus): string {
 
 /** Says how a list was read. */
 async function seedsOf(source: SeedSource): Promise<UrlList> {
-  const list = "file" in source ? await listIn(source.file) : readUrlFields([source.url], AS_SEEDS);
+  const list = "file" in source ? await listIn(source.file, source.encoding) : readUrlFields([source.url], AS_SEEDS);
   const { urls, skipped } = list;
   if ("url" in source && urls.length === 0) throw new CrawlError("SEED_UNUSABLE", { seed: skipped[0]?.text ?? "" });
   if ("file" in source || urls.length + skipped.length > 1) warn(listSummary(list));
   return list;
 }
 
-async function listIn(file: string): Promise<UrlList> {
+async function listIn(file: string, encoding: string | undefined): Promise<UrlList> {
   const bytes = await readInput(file);
   try {
-    return readUrlFile(bytes, undefined, AS_SEEDS);
+    return readUrlFile(inUnicode(bytes, encoding), undefined, AS_SEEDS);
   } catch (error) {
+    if (error instanceof EncodingError) throw badUsage(`${file} cannot be read: ${error.message}`);
     throw new StartError(
       "BAD_USAGE",
       { reason: `${file} cannot be decompressed: it is damaged or too large` },
@@ -275,9 +280,9 @@ function listSummary({ urls, skipped, problems }: UrlList): string {
   return `${[counts + header, ...listed, ...more].join("\n")}\n`;
 }
 
-function sourceOf({ url, list }: Input<typeof CRAWL>): SeedSource {
+function sourceOf({ url, list, encoding }: Input<typeof CRAWL>): SeedSource {
   if (list === undefined && url !== undefined) return { url };
-  if (list !== undefined && url === undefined) return { file: list };
+  if (list !== undefined && url === undefined) return { file: list, encoding };
   const reason = url === undefined ? "URL is missing" : `unexpected argument "${url}"`;
   throw badUsage(`${reason}; see archive-node help`);
 }

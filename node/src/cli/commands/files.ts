@@ -35,7 +35,10 @@ export const COMMANDS: Commands = {
       const { hash, collection } = fileOf(file.hash, file.collection);
       const removal = { ...(file.trash && { trash: true }), ...(file.erase && { erase: true }) };
       // An archive of 0.2 would erase the file.
-      if (!file.trash && !file.erase) throw badUsage("nothing was withdrawn: add --trash to keep the file restorable for 30 days, or --erase to take it down for good");
+      if (!file.trash && !file.erase)
+        throw badUsage(
+          "nothing was withdrawn: add --trash to keep the file restorable for 30 days, or --erase to take it down for good",
+        );
       const result = await call("withdraw", { collection, hash, ...removal });
       const { isTextOut, isInTrash, stillIn, remainsAt } = result;
       const note =

@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { isRestricted } from "../../contract/collections/collection-rules.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { parseHash } from "../../contract/input/hash-input.ts";
-import { decodeSavedText, isUnicode } from "../../contract/input/saved-text.ts";
+import { decodeSavedText, evidentEncoding } from "../../contract/input/saved-text.ts";
 import { ArchiveNodeDocument, type Claim } from "../../features/collect/pywb-import/archive-node-document.ts";
 import { ConfigDocument } from "../../features/collect/pywb-import/entries.ts";
 import { codeOf, Installation } from "../../features/collect/pywb-import/installation.ts";
@@ -54,7 +54,8 @@ const IMPORT_PYWB = {
       "The data folder of the running archive. The import then refuses to replace its mirrors or the restricted collections that users manage.",
     "--access LEVEL":
       "`Public`, `Federation` or `Private`. Default: `Public`, or the stricter level that a collection has already.",
-    "--all-files": "Also publish files that no local index of pywb names.",
+    "--all-files":
+      "Also publish files that no local index of pywb names, and remote ones, which are not compared with it.",
     "--user NAME...": "Adds a private collection with the rules for this user of pywb.",
     "--collection NAME...": "Imports only this collection.",
     "--rename OLD=NEW...": "Another name for a collection. Links with the old one keep working.",
@@ -131,9 +132,8 @@ async function readDocument(file: string): Promise<ConfigDocument> {
   return new ConfigDocument(file, rewritableText(file, bytes));
 }
 
-/** The result is written as UTF-8, which would make a wrong guess of the encoding permanent. */
 function rewritableText(file: string, bytes: Uint8Array): string {
-  if (isUnicode(bytes)) return decodeSavedText(bytes);
+  if (evidentEncoding(bytes) !== undefined) return decodeSavedText(bytes);
   throw new StartError("BAD_CONFIG", { file, reason: "cannot be updated: save it as UTF-8 first" });
 }
 

@@ -4,7 +4,6 @@ import { shortId } from "../../contract/identity/peer-name.ts";
 import type { MirrorStatus } from "../../contract/reports/mirror-status.ts";
 import type { MirrorSetting } from "../../contract/settings/mirrors.ts";
 import type { OperationResult } from "../../features/operations.ts";
-import { minutesWarning } from "../../model/collections/short-ages.ts";
 import { filesText } from "../../model/files/files-text.ts";
 import { type MirrorFields, mirrorFieldsOf, withMirrorFields } from "../../model/input/mirror-fields.ts";
 import { badUsage } from "../../platform/config/errors.ts";
@@ -200,8 +199,6 @@ function changed(mirror: MirrorSetting, fields: MirrorFields): MirrorSetting {
   const result = withMirrorFields(mirror, fields);
   if (!("name" in result))
     throw badUsage(`${result.field === "name" ? "NAME" : optionOf(result.field)}: ${result.problem}`);
-  const warning = minutesWarning(result.name, result.rules);
-  if (warning !== undefined) warn(`archive-node: warning: ${warning}`);
   return result;
 }
 

@@ -10,7 +10,7 @@ import type { OperationResult } from "../../features/operations.ts";
 import { badUsage } from "../../platform/config/errors.ts";
 import { archiveCommand, partsOf } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
-import { readInput } from "../input-file.ts";
+import { ENCODING_OPTION, readInput } from "../input-file.ts";
 import { given, oneOf } from "../option-values.ts";
 import { sendOutput } from "../output-file.ts";
 import { printable } from "../printable.ts";
@@ -28,17 +28,20 @@ const trialText = ({ trial }: OperationResult<"site-table">["sites"][number]): s
 function reportText(report: OperationResult<"site-import">, isDryRun: boolean): string {
   const rows = report.rows
     .filter(({ result }) => isDryRun || result === "invalid")
-    .flatMap(({ sheet, line, address, result, problem, changes }) => [
-      `line ${line}${sheet ? ` of ${sheet}` : ""}: ${address}: ${problem ?? result}`,
+    .flatMap(({ sheet, line, address, result, problem, isOnTrial, changes }) => [
+      `line ${line}${sheet ? ` of ${sheet}` : ""}: ${address}: ${problem ?? result}${isOnTrial ? " on trial" : ""}`,
       ...changes.map(
         ({ field, from, to }) => `  ${field}: ${from && `${JSON.stringify(from)} -> `}${JSON.stringify(to)}`,
       ),
     ]);
   const lines = [
     ...rows,
-    ...report.columns.flatMap(({ name, field }) => (field === undefined ? `ignored column: ${name}` : [])),
+    ...report.columns.flatMap(({ name, field, marks }) =>
+      (field ?? marks) === undefined ? `ignored column: ${name}` : [],
+    ),
     ...report.ignoredSheets.map((name) => `ignored sheet: ${name}`),
     `${report.added} added, ${report.changed} changed, ${report.unchanged} unchanged, ${report.invalid} invalid`,
+    ...(report.markedPrivate ? [`on trial, because the list marks them as private: ${report.markedPrivate}`] : []),
     ...(isDryRun ? ["This was a dry run: nothing was changed."] : []),
   ];
   return lines.map((line) => printable(line)).join("\n");
@@ -86,11 +89,12 @@ export const SITE_TABLE_COMMANDS: Commands = {
       "--frequency WORD": "For new sites whose row has none, such as `monthly`. Default: `never`.",
       "--private-networks": "New sites may be in private networks. Only for administrators.",
       "--trial": "Add new sites as a trial. Readers see nothing of them until you keep it.",
+      ...ENCODING_OPTION,
       "--skip-invalid": "Import the other rows if some are invalid.",
       "--dry-run": "Only show what is new, what changes and what is ignored.",
     },
     run: async (
-      { collection = "default", file, frequency, privateNetworks, skipInvalid, dryRun, trial },
+      { collection = "default", file, encoding, frequency, privateNetworks, skipInvalid, dryRun, trial },
       { call, show },
     ) => {
       const bytes = await readInput(file);
@@ -100,7 +104,7 @@ export const SITE_TABLE_COMMANDS: Commands = {
         file: bytes.toString("base64"),
         privateNetworks,
         ...(trial && { trial }),
-        ...given({ frequency: frequencyIn(frequency) }),
+        ...given({ frequency: frequencyIn(frequency), encoding }),
       };
       const report = await (dryRun ? call("site-import-plan", input) : call("site-import", { ...input, skipInvalid }));
       return show(report, reportText(report, dryRun));

@@ -70,7 +70,7 @@ export const COMMANDS: Commands = {
   }),
   "site reset": archiveCommand({
     hasPreview: true,
-    description: "Removes the public description of a host. Needs a running node.",
+    description: "Deletes the title, description, subjects and other public fields of a site. Needs a running node.",
     operands: ["HOST"],
     options: COLLECTION,
     run: async ({ collection = "default", host }, { call, say }) => {

@@ -40,6 +40,7 @@ export const CrawlRequestSchema = Type.Object({
     "hostLimits",
     "ignoreRobots",
     "credentials",
+    "publish",
   ]).properties,
   scope: Type.Optional(
     Type.Enum(["Page", "Prefix", "Host", "Domain"], {
@@ -127,8 +128,18 @@ export type CrawlChange =
 
 /** Why a crawl cannot run now. It starts or continues as soon as that changes. */
 export interface CrawlObstacle {
-  readonly kind: "collection" | "quota" | "session" | "seeds" | "pattern" | "proxy" | "credentials" | "browser";
-  /** The full or missing collection, the missing session or seed file, the proxy without a password, or what is wrong with a pattern. */
+  readonly kind:
+    | "collection"
+    | "quota"
+    | "session"
+    | "seeds"
+    | "encoding"
+    | "pattern"
+    | "proxy"
+    | "credentials"
+    | "login"
+    | "browser";
+  /** The full, missing or (for `login`) open collection, the missing session or seed file, the proxy without a password, or what is wrong with a pattern or an encoding. */
   readonly subject: string;
 }
 
@@ -151,6 +162,12 @@ export const RunFiguresSchema = Type.Object({
   nextMs: time("Start of the next scheduled run"),
   timestamp: optionalText("Of the first seed's capture, 14 digits"),
   trialId: optionalText("Present if the run is a trial, or was one"),
+  hold: Type.Optional(
+    Type.Object(
+      { hasPublished: flag("Earlier runs have stored pages in the collection") },
+      { description: "Its captures wait on trial: it has a login, but neither a private collection nor `publish`" },
+    ),
+  ),
   lastRun: Type.Optional(RunSummarySchema),
   report: Type.Optional(CrawlReportSchema),
 });

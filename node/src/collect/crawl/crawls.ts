@@ -1,6 +1,7 @@
 /** The crawl component: connects the life cycle of crawls to the settings model, the scheduler and the crawl thread. */
 
 import { join } from "node:path";
+import type { ArchiveServices } from "../../archive/archive.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
 import type { ErasureStore } from "../../archive/erasure/erasure-store.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -38,10 +39,11 @@ export interface CrawlsParts
   readonly secrets: SecretStore;
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
-  readonly services: SiteServices & {
-    readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
-    readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls" | "onChange">;
-  };
+  readonly services: SiteServices &
+    Pick<ArchiveServices, "collectionList" | "mirrorStates"> & {
+      readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
+      readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls" | "onChange">;
+    };
   /** Of the ArchiveNode. */
   readonly archiveUid?: () => string | undefined;
 }
@@ -84,7 +86,15 @@ export function createCrawls(parts: CrawlsParts): Crawls {
       .map(({ address, by, skipInCrawls }) => ({ address, isAsked: by === "archive" && skipInCrawls === true }));
   const ownCollections = () =>
     settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
+  const isPrivate = (name: string): boolean => {
+    const entry = settings.get("collections", name)?.value;
+    const ofOwner = services.mirrorStates.all.get(name)?.rules;
+    return (
+      (entry?.mirror === undefined ? entry && services.collectionList.asWritten(entry) : ofOwner)?.access === "Private"
+    );
+  };
   const crawls: CrawlLifecycle = new CrawlLifecycle({
+    isPrivate,
     isFull,
     skippedIn,
     settings,
@@ -104,9 +114,10 @@ export function createCrawls(parts: CrawlsParts): Crawls {
   });
   const collections = () => settings.list("collections").map(({ name }) => name);
   const siteCrawls =
-    source && new SiteCrawls({ source, collections, isFull, skippedIn, sessions, passwords, browsers, nowMs });
+    source &&
+    new SiteCrawls({ source, collections, isPrivate, isFull, skippedIn, sessions, passwords, browsers, nowMs });
   const siteRuns = new SiteRuns({
-    ...{ services, isFull, skippedIn, sessions, passwords, browsers, nowMs },
+    ...{ services, isPrivate, isFull, skippedIn, sessions, passwords, browsers, nowMs },
     // A command on the folder of a stopped node leaves the sites to that node.
     collections: keepsUnknown ? () => [] : ownCollections,
   });

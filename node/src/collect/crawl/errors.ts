@@ -14,6 +14,8 @@ export const CrawlError = errorKind("CrawlError", {
   SEED_UNUSABLE: ({ seed }: { seed: string }) => `"${seed}" cannot be crawled: specify an http or https URL`,
   COLLECTION_UNKNOWN: ({ collection }: { collection: string }) =>
     `this archive has ${noCollection(collection)}, or it is a read-only mirror`,
+  LOGIN_WOULD_PUBLISH: ({ collection }: { collection: string }) =>
+    `the collection "${collection}" is not private, so its readers would see what the login shows: choose a private collection, or confirm with --publish (in the form: "Publish what the login shows")`,
   /** `place`: the configured location. */
   BROWSER_MISSING: ({ place }: { place: string | undefined }) =>
     place === undefined

@@ -81,11 +81,7 @@ export const PROBLEM_KINDS = {
   "collection-rules": warning("collections", "a collection differs from its settings", "Review its settings."),
   "collection-name-refused": error("collections", "a declared name cannot be used", "Choose another one."),
   "description-overridden": warning("collections", "a description differs from the declared one", "Review both."),
-  "embargo-short": warning(
-    "collections",
-    "an embargo or the age in a rule is only minutes",
-    "For months, write days, such as 186d.",
-  ),
+  "embargo-short": warning("collections", "the age in a rule has the unit m", "For months, write days, such as 186d."),
   "erasure-stalled": warning(
     "collections",
     "the erasure of a page has failed, or has been incomplete for an hour",
@@ -119,6 +115,16 @@ export const PROBLEM_KINDS = {
     "collecting",
     "some seeds of a crawl got no page",
     "Continue the crawl, raise its limits, or correct the seeds.",
+  ),
+  "login-crawl-held": warning(
+    "collecting",
+    "a crawl has a login and no private collection, so its captures wait on trial",
+    "Give it a private collection, or set `publish`. Then keep or discard the trial.",
+  ),
+  "login-pages-published": warning(
+    "collecting",
+    "a crawl with a login has stored pages in a collection that is not private",
+    "Withdraw them or make the collection private. If they may be read, set `publish`.",
   ),
   "single-crawl-failed": warning("collecting", "a single crawl captured nothing", "Repeat or delete it."),
   "crawl-cannot-run": error("collecting", "a crawl cannot run", SEE_PAGE),

@@ -5,6 +5,7 @@ import Type, { type Static } from "typebox";
 import Value from "typebox/value";
 import type { TypingMistake } from "../input/typed-address.ts";
 import { CollectionConfigSchema, mistypedRule, RESERVED_COLLECTION_NAMES } from "../settings/collections.ts";
+import { bareMinutesIn } from "./bare-minutes.ts";
 import { type CollectionRules, CollectionRulesSchema, MAX_EXCLUSIONS, MAX_NETWORKS } from "./collection-rules.ts";
 import { exclusionProblem } from "./exclusions.ts";
 import { isViewOfArchives } from "./replay-path.ts";
@@ -76,6 +77,8 @@ function rulesProblemOf(rules: CollectionRules): CollectionProblem | undefined {
   const rule = rulesProblem(visibilityRules);
   if (rule !== undefined)
     return { kind: `rule-${rule.cause}`, value: (visibilityRules[rule.index] ?? "").slice(0, 200) };
+  const ambiguous = visibilityRules.find((line) => bareMinutesIn({ visibilityRules: line }) !== undefined);
+  if (ambiguous !== undefined) return { kind: "rule-duration", value: ambiguous.slice(0, 200) };
   const exclusion = rules.exclude.find((line) => exclusionProblem(line) !== undefined);
   if (exclusion !== undefined) return { kind: "exclusion-invalid", value: exclusion.slice(0, 80) };
   const mistyped = mistypedRule(rules);

@@ -18,6 +18,7 @@ const ALL: Required<CrawlOptions> = {
   delayMs: 0,
   perHost: 2,
   session: "club",
+  publish: true,
   ignoreRobots: ["*.a.example"],
   networks: "private",
 };

@@ -16,7 +16,7 @@ import { readSteps, stepLines } from "./step-lines.ts";
 import { itemsOf, Refused, withoutAbsent } from "./typed-text.ts";
 
 type Member =
-  | ("title" | "scope" | CaptureOption | "exclude" | "schedule" | "timeZone" | "session")
+  | ("title" | "scope" | CaptureOption | "exclude" | "schedule" | "timeZone" | "session" | "publish")
   | ("browser" | "interact" | "readOnlyPosts" | "steps" | "delayMs" | "perHost" | "ignoreRobots" | "networks");
 type Limits = Partial<CrawlConfig["limits"]>;
 
@@ -126,6 +126,7 @@ const FIELDS = {
   delay: { path: ["delayMs"], ...DELAY },
   perHost: { path: ["perHost"], ...amount(parseCount, [1, 16], "a number from 1 to 16") },
   session: { path: ["session"], ...TEXT },
+  publish: { path: ["publish"], ...flag(true, false) },
   ignoreRobots: { path: ["ignoreRobots"], ...LIST, parse: parseHosts },
   privateNetworks: { path: ["networks"], ...NETWORKS },
 } as const satisfies Record<string, Field>;

@@ -7,7 +7,7 @@ import { ScheduleZoneSchema } from "../config/time-zone.ts";
 import { CampaignSettingSchema, campaignProblem, NO_LIMIT, restrictedCampaign } from "./campaign.ts";
 import { CAPTURE_SCHEMAS } from "./capture-options.ts";
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
-import { NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
+import { ENCODING, NAME, PATH, SCHEDULE, urlListProblem, urlProblem } from "./fields.ts";
 import { hiddenWhileOnTrial } from "./hidden-while-on-trial.ts";
 
 export const DEFAULT_CRAWL_LIMITS = {
@@ -69,6 +69,7 @@ export const CrawlConfigSchema = Type.Object({
       "x-absent": "none",
     }),
   ),
+  encoding: Type.Optional(Type.String({ ...ENCODING, "x-absent": "such a `seedsFile` is refused" })),
   scope: Type.Union([Type.Literal("Page"), Type.Literal("Prefix"), Type.Literal("Host"), Type.Literal("Domain")], {
     default: "Prefix",
     description:
@@ -133,6 +134,12 @@ export const CrawlConfigSchema = Type.Object({
       ...NAME,
       description: "Login that was saved with `archive-node session` or on the crawls page.",
       "x-absent": "no login",
+    }),
+  ),
+  publish: Type.Optional(
+    Type.Boolean({
+      description: "Stores what a login, a password or a secret header shows in a collection that is not `Private`.",
+      "x-absent": "in such a collection, the captures wait on trial, and a campaign does not run",
     }),
   ),
   share: Type.Optional(
@@ -266,11 +273,15 @@ export const CRAWLS: EntryKind<CrawlConfig> = {
 };
 
 /** What an invalid entry restricts still applies. */
-function withRestrictions(valid: CrawlConfig, { networks, suspend, campaign, readOnlyPosts }: Members): CrawlConfig {
+function withRestrictions(
+  valid: CrawlConfig,
+  { networks, suspend, campaign, readOnlyPosts, publish }: Members,
+): CrawlConfig {
   const posts = valid.readOnlyPosts?.filter((url) => Array.isArray(readOnlyPosts) && readOnlyPosts.includes(url));
   const crawl = {
     ...valid,
     ...(posts && { readOnlyPosts: posts }),
+    ...(valid.publish === true && { publish: publish === true }),
     ...(valid.campaign && { campaign: restrictedCampaign(valid.campaign, campaign) }),
   };
   const suspended = suspend === true ? { ...crawl, suspend } : crawl;

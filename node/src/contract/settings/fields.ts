@@ -1,6 +1,12 @@
 /** Fields and checks that several kinds of entries have. */
 import type { FieldProblem } from "./entry-kind.ts";
 
+/** The name of an encoding. */
+export const ENCODING = {
+  maxLength: 40,
+  description: "Of a list that is not UTF-8 and has no byte order mark, such as `windows-1252`.",
+} as const;
+
 export const NAME = { pattern: "^[a-z0-9]([-_a-z0-9]*[a-z0-9])?$", maxLength: 63 };
 export const PATH = { minLength: 1, maxLength: 4096 };
 export const SCHEDULE = { minLength: 1, maxLength: 128 };

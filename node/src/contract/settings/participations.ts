@@ -7,7 +7,7 @@ import { CrawlConfigSchema, CrawlNetworksSchema, headersProblem } from "./crawls
 import type { EntryKind, FieldProblem, Members } from "./entry-kind.ts";
 import { NAME } from "./fields.ts";
 
-const { session, headers, proxy, ignoreRobots, userAgent, contact } = CrawlConfigSchema.properties;
+const { session, publish, headers, proxy, ignoreRobots, userAgent, contact } = CrawlConfigSchema.properties;
 const limit = (description: string) =>
   Type.Optional(Type.Integer({ minimum: 1, description, "x-absent": "the limit of the campaign" }));
 
@@ -74,6 +74,7 @@ export const ParticipationSchema = Type.Object({
     }),
   ),
   session,
+  publish,
   headers,
   proxy,
   ignoreRobots,

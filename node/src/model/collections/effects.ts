@@ -65,7 +65,10 @@ const NoteSchema = Type.Object({
     "peer-refused",
     "block-lifted",
     "entry-removed",
+    "site-description-deleted",
     "token-revoked",
+    "crawl-goes-on",
+    "sites-go-on",
     "approval-withdrawn",
     "member-removed",
     "removal-confirmed",
@@ -92,7 +95,6 @@ const NoteSchema = Type.Object({
     "source-overruled",
     "new-custodian",
     "new-group",
-    "age-in-minutes",
   ]),
   subject: Type.Optional(
     Type.String({

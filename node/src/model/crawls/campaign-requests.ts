@@ -84,6 +84,7 @@ export const OptionsSchema = Type.Object(
     leaseSeconds,
     capacity,
     session: text(63, "A saved login, which only this archive uses. `null`: none."),
+    publish: CrawlConfigSchema.properties.publish,
     networks,
   },
   CLOSED,
@@ -116,6 +117,7 @@ export const OWN_TERMS = [
   "keepAll",
   "minDelayMs",
   "session",
+  "publish",
   "suspend",
 ] as const;
 export const OwnTermsSchema = Type.Pick(ParticipationSchema, [...OWN_TERMS], CLOSED);

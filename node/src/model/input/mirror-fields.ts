@@ -1,5 +1,6 @@
 /** A mirror as people type it, in the options of commands and in the fields of a form. Pure. */
 
+import { bareMinutesIn, hasBareMinutes, minutesAdvice } from "../../contract/collections/bare-minutes.ts";
 import { dateProblemText, parseDate, writtenDate } from "../../contract/input/date-input.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { parseBytes, sizeText } from "../../contract/input/size-input.ts";
@@ -63,9 +64,16 @@ function consentOf(text: string): MirrorSetting["consent"] | Refused {
 }
 
 function embargoOf(text: string): number | undefined | Refused {
+  if (hasBareMinutes(text)) return new Refused(minutesAdvice(text));
   const ms = parseDurationMs(text);
   if (ms === undefined) return new Refused("expected a duration such as 30d or 2 years");
   return Math.ceil(ms / 1_000) || undefined;
+}
+
+function rulesIn(text: string): ReturnType<typeof linesOf> | Refused {
+  const visibilityRules = linesOf(text);
+  const age = bareMinutesIn({ visibilityRules });
+  return age === undefined ? visibilityRules : new Refused(minutesAdvice(age));
 }
 
 function embargoText(seconds = 0): string | undefined {
@@ -100,7 +108,7 @@ const FIELDS = {
   exclude: { path: ["rules", "exclude"], parse: linesOf, format: ({ rules }) => rules?.exclude?.join("\n") },
   rule: {
     path: ["rules", "visibilityRules"],
-    parse: linesOf,
+    parse: rulesIn,
     format: ({ rules }) => rules?.visibilityRules?.join("\n"),
   },
   consent: {

@@ -7,7 +7,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { DEFAULT_LIMITS, type NodeConfig, NodeConfigSchema } from "../../contract/config/config-schema.ts";
 import { publicUrlProblem } from "../../contract/config/public-url.ts";
 import { withoutEntries } from "../../contract/documents/settings-document.ts";
-import { isUnicode } from "../../contract/input/saved-text.ts";
+import { evidentEncoding } from "../../contract/input/saved-text.ts";
 import { schemaProblemOf } from "../../contract/schemas/schema-problem.ts";
 import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { FieldProblem, Members } from "../../contract/settings/entry-kind.ts";
@@ -21,7 +21,7 @@ import {
   withoutInvalidEntries,
   withSeedCredentials,
 } from "./config-entries.ts";
-import { type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
+import { ambiguousAges, type ConfigProblem, closeUnknownRestrictions } from "./config-problems.ts";
 import { settingsFolders } from "./env.ts";
 import { StartError } from "./errors.ts";
 import { locationProblem } from "./location-problem.ts";
@@ -41,7 +41,6 @@ export interface ConfigFile {
   readonly unknown: readonly ConfigProblem[];
 }
 
-const RULE_PATH = /^\/(?:collections|mirrors)\/.*\/(?:exclude|visibilityRules)(?:\/|$)/;
 const DEFAULT_LISTEN = "127.0.0.1:8443";
 
 /** The configuration of a node that has no file. */
@@ -72,12 +71,15 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
   });
   // An empty file is usually one that is being written. It must not lift the restrictions of the previous one.
   if (parsed !== membersOf(parsed)) throw bad("/: write an object with settings, or {} for the defaults");
-  const certain = isUnicode(bytes) ? parsed : withoutGuessedRules(parsed, bytes.toString());
+  // Only comments may be in another encoding.
+  if (evidentEncoding(bytes) === undefined && JSON.stringify(parsed).includes("\ufffd"))
+    throw bad("it is not UTF-8: save it in that encoding");
   const { config: translated, problems: unconverted } = withFileNames(
-    await withCatalogs(membersOf(certain), dirname(file)),
+    await withCatalogs(membersOf(parsed), dirname(file)),
   );
   const { written, problems: unknown } = closeUnknownRestrictions(
     membersOf(coerceToSchema(NodeConfigSchema, withSeedCredentials(withCampaignLimits(translated)))),
+    ambiguousAges(membersOf(parsed)),
   );
   const config = withDefaults(withoutInvalidEntries(written), dataDir);
   const explained = (found: FieldProblem | undefined) =>
@@ -92,21 +94,6 @@ export async function readConfigFile(file: string, dataDir: string | undefined):
     invalidEntry: explained(firstInvalidEntry(written)),
     unknown,
   };
-}
-
-/**
- * With a wrong guess of the code page, a rule would hide nothing. So its guessed characters count as damaged.
- *
- * @param asUtf8 - the file, which can mix encodings
- */
-function withoutGuessedRules(value: unknown, asUtf8: string, path = ""): unknown {
-  if (typeof value === "string") {
-    return RULE_PATH.test(path) && !asUtf8.includes(value) ? value.replace(/\P{ASCII}/gu, "\ufffd") : value;
-  }
-  if (typeof value !== "object" || value === null) return value;
-  const convert = (member: unknown, key: string | number) => withoutGuessedRules(member, asUtf8, `${path}/${key}`);
-  if (Array.isArray(value)) return value.map(convert);
-  return Object.fromEntries(Object.entries(value).map(([name, member]) => [name, convert(member, name)]));
 }
 
 /** Replaces each `catalogFile` by its content. One that cannot be read stays, and makes its entry invalid. */

@@ -2,6 +2,7 @@
  * Finds the members of a configuration file that this version does not know. They do not stop the node, because they
  * can be those of a newer version. But one that may be a mistyped restriction closes what it could restrict.
  */
+import { bareMinutesIn, minutesAdvice } from "../../contract/collections/bare-minutes.ts";
 import { NodeConfigSchema } from "../../contract/config/config-schema.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
@@ -17,6 +18,8 @@ export interface ConfigProblem {
   readonly closedCollections: readonly string[];
   /** Whether it is in a rule of `login.roles`, which therefore gives no role. */
   readonly disablesRole?: boolean;
+  /** The member is known, but has this age, whose unit is ambiguous. */
+  readonly age?: string;
 }
 
 interface Shape {
@@ -37,19 +40,34 @@ const RESTRICTIONS = ["access", "embargo", "embargoseconds", "exclude", "network
 const RESTRICTING_WORD =
   /embarg|exclu|access$|accesslevel|privat|^(?:is)?public$|hid(?:e|den)|restrict|block|deny|visib|rule|^acl|allow|withdr|sperr|<</;
 
-/** @param written - not validated yet */
-export function closeUnknownRestrictions(written: Members): {
+/** @param typed - the file before its durations are converted */
+export function ambiguousAges(typed: Members): readonly ConfigProblem[] {
+  return (["collections", "mirrors"] as const).flatMap((kind) =>
+    namesOf(kind, typed[kind]).flatMap((name, at) => {
+      const entry = membersOf((typed[kind] as readonly unknown[])[at]);
+      const age = bareMinutesIn(kind === "mirrors" ? membersOf(entry["rules"]) : entry);
+      return age === undefined ? [] : { path: `/${kind}/${at}`, closedCollections: [name], age };
+    }),
+  );
+}
+
+/** @param written - not validated yet @param known - further problems, which close their collections too */
+export function closeUnknownRestrictions(
+  written: Members,
+  known: readonly ConfigProblem[] = [],
+): {
   readonly written: Members;
   readonly problems: readonly ConfigProblem[];
 } {
   const { collections = [DEFAULT_COLLECTION], mirrors, login } = written;
   const names = { collections: namesOf("collections", collections), mirrors: namesOf("mirrors", mirrors) };
-  const problems = unknownIn(NodeConfigSchema as unknown as Shape, written, []).map((member) => ({
+  const unknown = unknownIn(NodeConfigSchema as unknown as Shape, written, []).map((member) => ({
     path: `/${member.path.join("/")}`,
     closedCollections: collectionsClosedBy(member, names),
     // Without `collection`, a rule applies to the whole archive.
     disablesRole: member.path[0] === "login" && member.path[1] === "roles",
   }));
+  const problems = [...unknown, ...known];
   const closed = new Set(problems.flatMap(({ closedCollections }) => closedCollections));
   // Closing only a mirror must not declare the default collection.
   const closesCollections = names.collections.some((name) => closed.has(name));
@@ -79,7 +97,11 @@ function namesOf(kind: keyof Names, entries: unknown): readonly string[] {
   return Array.isArray(entries) ? entries.map((entry: unknown) => entryKey(kind, entry)) : [];
 }
 
-export function logConfigProblems(problems: readonly ConfigProblem[], logger: Logger): void {
+export function logConfigProblems(all: readonly ConfigProblem[], logger: Logger): void {
+  for (const { path, closedCollections: collections, age } of all)
+    if (age !== undefined)
+      logger.error({ member: path, collections }, `${minutesAdvice(age)}; until then it is private`);
+  const problems = all.filter(({ age }) => age === undefined);
   for (const { path, closedCollections: collections, disablesRole } of problems) {
     if (disablesRole === true) logger.error({ member: path }, "a login rule with an unknown field gives no role");
     if (collections.length === 0) continue;

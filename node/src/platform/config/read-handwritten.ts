@@ -1,10 +1,10 @@
 /**
- * Parses a hand-written configuration file: JSON, also with comments and trailing commas, or YAML, in any common
- * encoding. Enum values are case-insensitive. Generated files are plain JSON and take the fast path.
+ * Parses a hand-written configuration file: JSON, also with comments and trailing commas, or YAML, in UTF-8
+ * or UTF-16. Enum values are case-insensitive. Generated files are plain JSON and take the fast path.
  */
 
 import type { TSchema } from "typebox";
-import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { decodeLeniently } from "../../contract/input/saved-text.ts";
 import { parseBoolean } from "./boolean-input.ts";
 
 /** Matches strings, which are kept, and JavaScript comments. */
@@ -12,7 +12,7 @@ const STRING_OR_COMMENT = /"(?:\\.|[^"\\])*"|\/\/[^\r\n]*|\/\*.*?\*\//gs;
 
 /** @throws a syntax error with the line number */
 export async function parseConfigText(bytes: Uint8Array): Promise<unknown> {
-  const text = decodeSavedText(bytes);
+  const text = decodeLeniently(bytes);
   try {
     return JSON.parse(text) as unknown;
   } catch {

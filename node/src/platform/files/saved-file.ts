@@ -1,9 +1,9 @@
 /** Reads text files that people save with an editor or a shell. */
 import { readFile } from "node:fs/promises";
-import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { decodeLeniently } from "../../contract/input/saved-text.ts";
 
 export async function readSavedFile(file: string): Promise<string> {
-  return decodeSavedText(await readFile(file));
+  return decodeLeniently(await readFile(file));
 }
 
 /** @returns `undefined` when there is no such file */

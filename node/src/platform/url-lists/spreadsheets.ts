@@ -1,7 +1,8 @@
 /** Reads a list of URLs together with its other columns, from CSV, pasted cells or a workbook. Pure. */
-import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { decodeSavedText, NAME_THE_ENCODING } from "../../contract/input/saved-text.ts";
+import { isBinary } from "./list-encoding.ts";
 import { type Layout, layoutOf, layoutOfRows, lineBreaksIn, type Row, rowsOf, URL_COLUMN } from "./tables.ts";
-import { isBinary, tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
+import { tidied, withLinks, withoutDelimiterHint } from "./url-list.ts";
 import { hasUrl } from "./urls-in-text.ts";
 import { type Sheet, sheetsOf } from "./workbooks.ts";
 import { isZip } from "./zip-in-memory.ts";
@@ -55,8 +56,8 @@ export function urlTablesOf(bytes: Uint8Array, limits: TableLimits): readonly Ur
     for (const { rows = [] } of sheets) for (const row of rows) count(row);
     return sheets.filter(({ rows }) => rows?.length !== 0).map(tableOfSheet);
   }
-  const text = withoutDelimiterHint(tidied(decodeSavedText(bytes)));
-  if (isBinary(bytes, text)) throw new Error("this is neither CSV nor XLSX: save it in one of these formats");
+  if (isBinary(bytes)) throw new Error("this is neither CSV nor XLSX: save it in one of these formats");
+  const text = withoutDelimiterHint(tidied(decodeSavedText(bytes, NAME_THE_ENCODING)));
   const layout = layoutOf(text);
   const rows: Row[] = [];
   for (const row of rowsOf([text], layout.delimiter, false)) {

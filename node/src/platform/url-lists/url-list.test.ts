@@ -2,6 +2,7 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { officeFile } from "../../../../test/testkit/samples/document-builder.ts";
+import { inUnicode } from "./list-encoding.ts";
 import { AS_SEEDS, asWritten, readUrlFields, readUrlFile, readUrlList, skippedText } from "./url-list.ts";
 
 const A = "https://example.org/a";
@@ -118,12 +119,25 @@ const TEXT = "https://example.org/müller\r\n";
 test.each([
   ["UTF-8 with a mark", Buffer.from(`\ufeff${TEXT}`)],
   ["UTF-16", Buffer.from(`\ufeff${TEXT}`, "utf16le")],
-  ["UTF-16BE without a mark", Buffer.from(TEXT, "utf16le").swap16()],
-  ["Windows-1252", Buffer.from(`\x93${TEXT.trim()}\x94`, "latin1")],
-  ["mixed encodings", Buffer.concat([Buffer.from(TEXT), Buffer.from(TEXT, "latin1")])],
   ["gzip", gzipSync(TEXT)],
 ])("a file in %s", (_name, bytes) => {
   expect(readUrlFile(bytes).urls).toEqual([{ url: "https://example.org/m%C3%BCller", hasScheme: true }]);
+});
+
+test.each([
+  ["utf-16be", Buffer.from(TEXT, "utf16le").swap16(), "https://example.org/m%C3%BCller"],
+  ["windows-1252", Buffer.from(`\x93${TEXT.trim()}\x94`, "latin1"), "https://example.org/m%C3%BCller"],
+  ["windows-1251", Buffer.from("\xf5\xee\xf0.\xf0\xf4/", "latin1"), "https://хор.рф/"],
+  ["windows-1251", gzipSync(Buffer.from("\xf5\xee\xf0.\xf0\xf4/", "latin1")), "https://хор.рф/"],
+])("a file in %s is read only if that is named", (encoding, bytes, url) => {
+  expect(() => readUrlFile(bytes)).toThrow("--encoding");
+  expect(readUrlFile(inUnicode(bytes, encoding)).urls).toMatchObject([{ url: new URL(url).href }]);
+});
+
+test("a named encoding does not overrule UTF-8, and a wrong or unknown one is refused", () => {
+  expect(readUrlFile(inUnicode(Buffer.from(TEXT), "windows-1251"))).toEqual(readUrlFile(Buffer.from(TEXT)));
+  expect(() => inUnicode(Buffer.from(TEXT, "latin1"), "utf-8")).toThrow("not in the encoding utf-8");
+  expect(() => inUnicode(Buffer.from(TEXT), "ansi")).toThrow('"ansi" is no encoding');
 });
 
 const RELATIONS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";

@@ -2,10 +2,9 @@
  * Reads lists of URLs as people give them: typed, pasted, or saved by spreadsheets and browsers. Pages, commands, seed
  * files and sources all use it. Pure.
  */
-import { gunzipSync } from "node:zlib";
-import { decodeSavedPieces } from "../../contract/input/saved-text.ts";
 import { type SeedCredentials, splitCredentials } from "../../model/crawls/seed-credentials.ts";
 import { type Bookmark, bookmarksIn, mayHaveBookmarks } from "./bookmarks.ts";
+import { isBinary, MAX_FILE_BYTES, textPieces, unpacked } from "./list-encoding.ts";
 import { replacedInPieces } from "./replace-in-pieces.ts";
 import { isWrittenAsUrl, type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
 import {
@@ -50,8 +49,6 @@ export interface ListOptions {
 /** For the seeds of a crawl that only this archive runs. */
 export const AS_SEEDS: ListOptions = { takesCredentials: true };
 
-/** Decompressed. A million URLs take half of it. */
-const MAX_FILE_BYTES = 256 * 1024 ** 2;
 /** The text of a file is decoded in pieces, because one wide character doubles the size of a string. */
 const PIECE_BYTES = 512 * 1024;
 const MAX_SKIPPED = 1_000;
@@ -71,34 +68,24 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   hidden: "a hidden sheet",
 };
 
-/** @param bytes - text or a workbook, plain or compressed with gzip. @throws if the compressed data is damaged or too large */
+/** @param bytes - text or a workbook, plain or compressed with gzip. @throws {EncodingError}; as `unpacked` */
 export function readUrlFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES, options: ListOptions = {}): UrlList {
   return listOf(entriesOfFile(bytes, maxBytes), options);
 }
 
 /** For lists that are too long to keep: what `readUrlFile` finds, one by one and with repetitions. */
 export function entriesOfFile(bytes: Uint8Array, maxBytes = MAX_FILE_BYTES): Iterable<ListEntry> {
-  const content = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipped(bytes, maxBytes) : bytes;
+  const content = unpacked(bytes, maxBytes);
   const sheets = isZip(content) ? sheetsOf(content, maxBytes) : undefined;
   if (sheets !== undefined) return inSheets(sheets);
-  const pieces = () => decodeSavedPieces(content, PIECE_BYTES);
+  if (isBinary(content)) return [{ text: "", reason: "binary" }];
+  const pieces = () => textPieces(content, PIECE_BYTES);
   const [start = ""] = pieces();
-  return isBinary(content, start)
-    ? [{ text: "", reason: "binary" }]
-    : entriesOf(tidied(start), () => mapped(pieces(), tidied));
+  return entriesOf(tidied(start), () => mapped(pieces(), tidied));
 }
-
-export const isBinary = (content: Uint8Array, start: string): boolean =>
-  isZip(content) || start.startsWith("%PDF-") || start.slice(0, 1_024).split("\0").length > 3;
 
 /** Excel's hint at the delimiter is not a row. */
 export const withoutDelimiterHint = (text: string): string => text.replace(/^"?sep=."?(?=\n)/i, "");
-
-/** The last four bytes have the size, so that the result need not be joined from chunks. */
-function gunzipped(bytes: Uint8Array, maxOutputLength: number): Uint8Array {
-  const size = Buffer.from([...bytes.subarray(-4), 0, 0]).readUInt32LE();
-  return gunzipSync(bytes, { maxOutputLength, chunkSize: Math.max(16 * 1024, Math.min(size, maxOutputLength) + 1) });
-}
 
 export function readUrlList(input: string, options: ListOptions = {}): UrlList {
   const text = tidied(input);

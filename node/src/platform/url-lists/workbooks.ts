@@ -1,6 +1,6 @@
 /** Reads the cells of an Excel workbook (Office Open XML), in time and memory that its limit bounds. Pure. */
 import { posix } from "node:path";
-import { decodeSavedText } from "../../contract/input/saved-text.ts";
+import { decodeLeniently } from "../../contract/input/saved-text.ts";
 import { replacedInPieces } from "./replace-in-pieces.ts";
 import { type ZipPart, zipPartsOf } from "./zip-in-memory.ts";
 
@@ -72,7 +72,7 @@ class Workbook {
     const bytes = part === undefined ? Buffer.alloc(0) : part(this.#leftBytes);
     if (bytes === undefined) throw new Error(TOO_LARGE);
     this.#spend(bytes.length + COST_BYTES.part);
-    return decodeSavedText(bytes).replace(/<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/g, (_all, text: string) =>
+    return decodeLeniently(bytes).replace(/<!\[CDATA\[([\s\S]*?)(?:\]\]>|$)/g, (_all, text: string) =>
       replacedInPieces(text, /[&<]/g, ([one]) => (one === "&" ? "&amp;" : "&lt;")),
     );
   }

@@ -71,7 +71,12 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   const ofCopies = { ...node, copyMap: node.copyMap.service, holders: node.publishing.holders };
   const localFacts = new LocalFactsReader({ ...ofCopies, nameOf: peers.names.of });
   const groups = createGroupServices(core, node.groups, localFacts.all, node.buckets.isUnconfirmed);
-  const copies = createCopyReporting({ ...ofCopies, localFacts, groups: groups.services.groups.views });
+  const copies = createCopyReporting({
+    ...ofCopies,
+    localFacts,
+    isPublic: (name) => settings.get("collections", name)?.value.access === "Public",
+    groups: groups.services.groups.views,
+  });
   const problems = new ProblemList({
     ...{ state, logger, monotonicMs: () => performance.now() },
     sources: (language, signal) => problemSources(nodeServices(routes()), language, signal),

@@ -102,7 +102,7 @@ test("archived pages never get access to all collections", async () => {
     now: () => Date.now(),
   });
   const statusOf = async (collection: string) =>
-    (await client.call(`/${logins.ticketFor(collection)}/2026mp_/${SECRET_PAGE}`)).status;
+    (await client.call(`/${logins.ticketFor(collection, {})}/2026mp_/${SECRET_PAGE}`)).status;
   expect([await statusOf("hidden"), await statusOf("memento"), await statusOf("web")]).toEqual([200, 401, 401]);
 });
 

@@ -2,7 +2,7 @@
  * Browser logins. A session is an encrypted cookie and is stored nowhere else. Every pod of an archive can read it,
  * because its key is derived from secrets that all of them have. Changing the access token ends all sessions.
  */
-import { createHash, createHmac, hkdfSync, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHash, hkdfSync, randomBytes } from "node:crypto";
 import { type Grants, hasRole, type Role, type TokenCaller } from "../../archive/caller.ts";
 import type { EditService } from "../../archive/edits/edits.ts";
 import { seal, unseal } from "../../contract/cryptography/sealed-text.ts";
@@ -13,7 +13,7 @@ import { LogoutHints } from "./logout-hints.ts";
 import type { Login, PendingLogin, Person } from "./person.ts";
 import { type PersonalToken, PersonalTokens } from "./personal-tokens.ts";
 import { type Connection, deletionCookies, sealedCookie, sealedCookiesOf } from "./session-cookie.ts";
-import { SiteAccess } from "./site-access.ts";
+import { SiteAccess, type SiteReader } from "./site-access.ts";
 
 export interface LoginParts {
   /** A secret shared by the pods of the archive. Absent while no access token is accepted. */
@@ -36,15 +36,20 @@ interface StoredSession extends Session {
   readonly endsAtMs: number;
 }
 
+/** Whose ticket it is. Without `tokenId`, the access token was sent, and the key of tickets changes with that. */
+export type TicketHolder = SiteReader | { readonly tokenId?: string | undefined };
+
+type StoredTicket = readonly [collection: string, endsAtMs: number, holder: TicketHolder];
+
 /** Each has its own key, so that a visit to the provider for a logout can never begin a session. */
 type PendingKind = "logins" | "logouts";
 
 const SESSION_MS = 24 * 3_600_000;
 /** Long enough to copy the link out of a terminal. */
 const CODE_MS = 10 * 60_000;
-/** An open archived page keeps loading images and scripts. A logout does not invalidate a ticket. */
+/** An open archived page keeps loading images and scripts. */
 const TICKET_MS = 3_600_000;
-const TICKET = /^~?([a-z0-9][-_a-z0-9]*)\.([a-z0-9]{1,9})\.([\w-]{22})$/;
+const TICKET = /^~?([a-z0-9][-_a-z0-9]*)\.([\w-]+)$/;
 
 export class Logins {
   readonly tokens: PersonalTokens;
@@ -207,24 +212,23 @@ export class Logins {
    *
    * @param collection - a single collection of this archive: the page's scripts can read all that the ticket allows
    */
-  ticketFor(collection: string): string | undefined {
-    const end = Math.ceil((this.#parts.now() + TICKET_MS) / 1000).toString(36);
-    const proof = this.#proof(`${collection}.${end}`);
-    return proof === undefined ? undefined : `~${collection}.${end}.${proof}`;
-  }
-
-  /** @returns the collection that the ticket is for; `undefined` if it is invalid or has expired */
-  collectionOf(ticket: string): string | undefined {
-    const [, collection = "", end = "", offered = ""] = TICKET.exec(ticket) ?? [];
-    const proof = this.#proof(`${collection}.${end}`);
-    if (proof === undefined || offered.length !== proof.length) return undefined;
-    const isValid = timingSafeEqual(Buffer.from(offered), Buffer.from(proof));
-    return isValid && Number.parseInt(end, 36) * 1000 > this.#parts.now() ? collection : undefined;
-  }
-
-  #proof(text: string): string | undefined {
+  ticketFor(collection: string, holder: TicketHolder): string | undefined {
     const key = this.#key("archived pages");
-    return key && createHmac("sha256", key).update(text).digest("base64url").slice(0, 22);
+    const ticket: StoredTicket = [collection, this.#parts.now() + TICKET_MS, holder];
+    return key && `~${collection}.${seal(key, JSON.stringify(ticket))}`;
+  }
+
+  /** @returns `undefined` if it is invalid, has expired, or its login or token has ended. The caller checks a reading room */
+  readTicket(ticket: string): { readonly collection: string; readonly isOfReadingRoom: boolean } | undefined {
+    const [, named, sealed = ""] = TICKET.exec(ticket) ?? [];
+    const key = this.#key("archived pages");
+    const text = key && unseal(key, sealed);
+    if (text === undefined) return undefined;
+    const [collection, endsAtMs, holder] = JSON.parse(text) as StoredTicket;
+    if (collection !== named || endsAtMs <= this.#parts.now()) return undefined;
+    if ("login" in holder && !this.#isValid(holder.login)) return undefined;
+    if ("tokenId" in holder && this.tokens.valid(holder.tokenId ?? "") === undefined) return undefined;
+    return { collection, isOfReadingRoom: "readingRoom" in holder };
   }
 
   #key(purpose: string): Uint8Array | undefined {
@@ -234,7 +238,7 @@ export class Logins {
 }
 
 /** The name includes the author, so that a token's name cannot be used to impersonate another person. */
-function personOf({ id, author, name, grants }: PersonalToken): Person {
+export function personOf({ id, author, name, grants }: PersonalToken): Person {
   return { name: `${author === "" ? "token" : author} (${name})`, identity: `token ${id}`, grants, tokenId: id };
 }
 

@@ -12,12 +12,30 @@ export const FORM_TOKEN_FIELD = "form";
 export function addForms(app: FastifyInstance, logins: Pick<Logins, "sessionOf">): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser("application/x-www-form-urlencoded", { parseAs: "string" }, parseForm);
+  const checkOnce = onceOnly();
   app.addHook("preValidation", async (request) => {
     const { form } = request.routeOptions.config;
     if (form === undefined || request.method !== "POST") return;
     checkFormOrigin(request);
     if (form === "checked") checkToken(request, logins);
+    checkOnce(request.body);
   });
+}
+
+const MAX_SENT = 10_000;
+
+/** Refuses the repetition of a form that has `onceField`. One from before the start may have been sent, too. */
+function onceOnly(): (body: unknown) => void {
+  const startedMs = Date.now();
+  const sent = new Set<string>();
+  return (body) => {
+    const mark = (body as { readonly once?: unknown } | undefined)?.once;
+    if (typeof mark !== "string") return;
+    const id = mark.slice(0, 64);
+    if (sent.has(id) || !(Number.parseInt(id, 10) >= startedMs))
+      throw new HttpProblem("form-repeated", "nothing new was created");
+    if (sent.add(id).size > MAX_SENT) sent.delete(sent.values().next().value ?? "");
+  };
 }
 
 async function parseForm(_request: FastifyRequest, body: string): Promise<object> {

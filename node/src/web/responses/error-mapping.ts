@@ -100,6 +100,7 @@ const PROBLEM_CODES: { readonly [Kind in keyof Codes]: Readonly<Record<Codes[Kin
     CHANGE_REFUSED: "operation-refused",
     COLLECTION_UNKNOWN: "collection-unknown",
     FETCHES_BUSY: "overloaded",
+    LOGIN_WOULD_PUBLISH: "operation-refused",
     PREVIEWS_BUSY: "overloaded",
     ROBOTS_TRUNCATED: "operation-refused",
     SEED_UNUSABLE: "bad-request",

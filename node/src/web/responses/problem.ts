@@ -208,6 +208,18 @@ export const PROBLEMS = {
     advice: "Read it again, and repeat the change with its new `ETag` in `If-Match`.",
     retryable: false,
   },
+  "form-conflict": {
+    status: 409,
+    title: "Somebody else has changed the same field of this form",
+    advice: "Open the form again, and repeat your change.",
+    retryable: false,
+  },
+  "form-repeated": {
+    status: 409,
+    title: "This form has been sent before",
+    advice: "To create another one, open the form again.",
+    retryable: false,
+  },
   "campaign-conflict": {
     status: 409,
     title: "The campaign does not allow this change",

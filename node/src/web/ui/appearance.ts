@@ -1,6 +1,7 @@
 /** What pages show of the archive itself: its name, logo, colours, introduction and links. Pure. */
 
 import { createHash } from "node:crypto";
+import { withoutMetadata } from "../../contract/collections/image-metadata.ts";
 import { checkImage, type ImageType } from "../../contract/collections/raster-image.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import {
@@ -109,7 +110,7 @@ function logoOf(bytes: Buffer): Logo | undefined {
   const image = checkImage(bytes);
   if ("problem" in image) return undefined;
   const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 16);
-  return { ...image, bytes, hash, path: `${LOGO_PATH}?v=${hash}` };
+  return { ...image, bytes: withoutMetadata(image.type, bytes), hash, path: `${LOGO_PATH}?v=${hash}` };
 }
 
 function iconOf(logo: Logo | undefined, color: string): string {

@@ -29,7 +29,7 @@ export function problemPage(problem: ProblemPage, language: Language): string {
   const { title, advice } = t.kinds[kind];
   const login = html`<a href="/login?next=${encodeURIComponent(problem.path)}">${t.logIn}</a>`;
   // These details are written for API clients.
-  const hasDetail = kind !== "login" && problem.code !== "not-found";
+  const hasDetail = kind !== "login" && kind !== "repeated" && problem.code !== "not-found";
   const main = html`<h1>${title}</h1><p>${advice}</p>
 ${hasDetail ? html`<p>${t.details} ${inEnglish(problem.detail)}</p>` : undefined}
 <p class="actions">${kind === "login" ? login : undefined}<a href="/">${t.home}</a></p>
@@ -37,11 +37,22 @@ ${hasDetail ? html`<p>${t.details} ${inEnglish(problem.detail)}</p>` : undefined
   return pageOf({ language, title, main, query: "" });
 }
 
-function kindOf({ code, status }: ProblemPage): keyof Texts["errorPages"]["kinds"] {
-  if (code === "auth-required" || code === "content-restricted") return "login";
-  if (code === "collection-read-only") return "readOnly";
-  if (code === "cross-site") return "form";
-  if (status === 429 || code === "overloaded") return "busy";
+type Kind = keyof Texts["errorPages"]["kinds"];
+
+const KIND_BY_CODE: Readonly<Record<string, Kind>> = {
+  "auth-required": "login",
+  "content-restricted": "login",
+  "collection-read-only": "readOnly",
+  "cross-site": "form",
+  "form-conflict": "conflict",
+  "form-repeated": "repeated",
+  overloaded: "busy",
+};
+
+const kindOf = ({ code, status }: ProblemPage): Kind => KIND_BY_CODE[code] ?? kindByStatus(status);
+
+function kindByStatus(status: number): Kind {
+  if (status === 429) return "busy";
   if (status === 401 || status === 403) return "forbidden";
   if (status === 404 || status === 410) return "notFound";
   if (status === 413) return "tooLarge";

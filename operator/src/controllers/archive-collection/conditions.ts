@@ -6,7 +6,7 @@ import type {
   Condition,
   ConditionStatus,
 } from "@archivestream/crds";
-import { type CollectionReport, mistypedRule } from "@archivestream/node/contract";
+import { bareMinutesIn, type CollectionReport, minutesAdvice, mistypedRule } from "@archivestream/node/contract";
 import { afterLoss } from "../../model/archive-loss.ts";
 import type { CollectionDelivery, CollectionRefusal } from "../../model/collection-delivery.ts";
 import { awaited, copiesVerdict, keptIfStored, listed } from "../../model/copy-conditions.ts";
@@ -53,7 +53,10 @@ export function collectionVerdicts(object: ArchiveCollection, delivery: Collecti
   ];
 }
 
-function acceptedMessage({ spec: { access, exclude = [], visibilityRules = [] } }: ArchiveCollection): string {
+function acceptedMessage({ spec }: ArchiveCollection): string {
+  const { access, exclude = [], visibilityRules = [] } = spec;
+  const age = bareMinutesIn(spec);
+  if (age !== undefined) return `the collection is private for now, because ${minutesAdvice(age)}`;
   const found = mistypedRule({
     access,
     embargoSeconds: 0,

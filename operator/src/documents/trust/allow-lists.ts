@@ -6,7 +6,7 @@
 import type { ArchiveNode } from "@archivestream/crds";
 import { keyText, type ObjectKey } from "@archivestream/kube-runtime/client/objects.ts";
 import type { SecretObject } from "@archivestream/kube-runtime/client/secret-object.ts";
-import { decodeSavedText, parseHash } from "@archivestream/node/contract";
+import { decodeLeniently, parseHash } from "@archivestream/node/contract";
 import type { NamedWatch } from "../../cluster/named-watch.ts";
 import type { AllowedIds } from "../federation-content.ts";
 import { type NamedList, type ReadList, ReferencedLists } from "./referenced-lists.ts";
@@ -70,7 +70,7 @@ function listOf(name: string, secret: SecretObject | undefined): ReadList {
   const encoded = secret.data?.[ALLOW_LIST_KEY];
   if (encoded === undefined)
     return invalid(`it has no key ${ALLOW_LIST_KEY} (kubectl needs --from-file=${ALLOW_LIST_KEY}=FILE)`);
-  const list = parseAllowList(decodeSavedText(Buffer.from(encoded, "base64")));
+  const list = parseAllowList(decodeLeniently(Buffer.from(encoded, "base64")));
   if (list.state === "read") return { version, items: list.nodeIDs };
   if (list.nodeIDs.length === 0) return invalid(list.problem);
   // Otherwise a mistake in one line would keep an id trusted that was removed from another.

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
+import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
 import {
   AS_SEEDS,
   candidatesOf,
@@ -32,13 +33,14 @@ export interface SeedList {
   readonly credentials?: SeedCredentials | undefined;
 }
 
-type Seeds = Pick<CrawlConfig, "seeds" | "seedsFile">;
+type Seeds = Pick<CrawlConfig, "seeds" | "seedsFile" | "encoding">;
 
-export function seedListOf({ seeds, seedsFile }: Seeds): SeedList {
+export function seedListOf({ seeds, seedsFile, encoding }: Seeds): SeedList {
   const lists = [readUrlFields(seeds)];
   const unreadable: UnusableSeed[] = [];
   try {
-    if (seedsFile !== undefined) lists.push(readUrlFile(readFileSync(seedsFile), undefined, AS_SEEDS));
+    if (seedsFile !== undefined)
+      lists.push(readUrlFile(inUnicode(readFileSync(seedsFile), encoding), undefined, AS_SEEDS));
   } catch (error) {
     unreadable.push({ text: seedsFile ?? "", reason: messageOf(error) });
   }

@@ -3,11 +3,17 @@
 import { hash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import type { Entry } from "../../../archive/settings/settings.ts";
+import { EncodingError } from "../../../contract/input/saved-text.ts";
 import { patternProblem } from "../../../platform/config/url-patterns.ts";
 import { EXACT, exactStats } from "../../../platform/files/exact-stats.ts";
 import { scheduleProblem } from "../../../platform/scheduling/schedule.ts";
+import { inUnicode, needsEncoding, unpacked } from "../../../platform/url-lists/list-encoding.ts";
+import { AS_SEEDS, readUrlFile } from "../../../platform/url-lists/url-list.ts";
+import { isZip } from "../../../platform/url-lists/zip-in-memory.ts";
 import type { CrawlObstacle, CrawlSettings } from "../crawl-service.ts";
+import { hasSecrets } from "../fetch/request-headers.ts";
 import { runKeyOf } from "../run/run-definition.ts";
+import type { CrawlRecord } from "./crawl-record.ts";
 
 export interface CrawlDefinition {
   readonly entry: Entry<CrawlSettings>;
@@ -17,31 +23,75 @@ export interface CrawlDefinition {
   readonly seedsDigest: string | undefined;
   /** Changes whenever the seed file does; `undefined` if there is none. */
   readonly fileVersion: string | undefined;
+  /** Some URL in the seed file has a password. */
+  readonly hasPasswords: boolean;
+  /** That in which an earlier release has read the seed file. It applies while the settings name none. */
+  readonly encoding: string | undefined;
   readonly obstacle: CrawlObstacle | undefined;
   readonly scheduleProblem: string | undefined;
 }
+
+/** The last run of a crawl, as far as it tells how an earlier release has read the seed file. */
+type EarlierRun = Pick<CrawlRecord, "runKey" | "encoding">;
 
 /** @param before - the previous result for a crawl of this name. It is returned if nothing has changed */
 export async function readDefinition(
   entry: Entry<CrawlSettings>,
   before: CrawlDefinition | undefined,
+  earlier: EarlierRun = {},
 ): Promise<CrawlDefinition> {
   const { value: settings } = entry;
-  const { seedsFile } = settings;
   const fileVersion = await versionOf(settings);
   if (before?.entry === entry && before.fileVersion === fileVersion) return before;
-  const bytes = fileVersion === undefined ? undefined : await readFile(seedsFile ?? "").catch(() => undefined);
-  const isMissing = seedsFile !== undefined && bytes === undefined;
-  const seedsDigest = isMissing ? before?.seedsDigest : bytes && hash("sha256", bytes);
-  const isKnown = !isMissing || seedsDigest !== undefined;
+  const { seedsDigest, hasPasswords, encoding, obstacle } = await seedFileOf(settings, fileVersion, before, earlier);
   return {
     entry,
-    runKey: isKnown ? runKeyOf({ ...settings, seedsDigest }) : undefined,
-    seedsDigest,
-    fileVersion,
-    obstacle: patternObstacle(entry) ?? (isMissing ? { kind: "seeds", subject: seedsFile } : undefined),
+    runKey: obstacle !== undefined && seedsDigest === undefined ? undefined : runKeyOf({ ...settings, seedsDigest }),
+    ...{ seedsDigest, fileVersion, hasPasswords, encoding },
+    obstacle: patternObstacle(entry) ?? obstacle,
     scheduleProblem: scheduleProblem(settings),
   };
+}
+
+export const hasLogin = (settings: CrawlSettings): boolean =>
+  hasSecrets(settings) ||
+  settings.credentialsSecret !== undefined ||
+  Object.keys(settings.credentials ?? {}).length > 0;
+
+type SeedFile = Pick<CrawlDefinition, "seedsDigest" | "hasPasswords" | "encoding" | "obstacle">;
+
+async function seedFileOf(
+  settings: CrawlSettings,
+  fileVersion: string | undefined,
+  before: CrawlDefinition | undefined,
+  earlier: EarlierRun,
+): Promise<SeedFile> {
+  const { seedsFile, encoding: named } = settings;
+  const none = { seedsDigest: undefined, hasPasswords: false, encoding: earlier.encoding, obstacle: undefined };
+  if (seedsFile === undefined) return none;
+  const bytes = fileVersion === undefined ? undefined : await readFile(seedsFile).catch(() => undefined);
+  const kept = { ...none, seedsDigest: before?.seedsDigest, hasPasswords: before?.hasPasswords === true };
+  if (bytes === undefined) return { ...kept, obstacle: { kind: "seeds", subject: seedsFile } };
+  const seedsDigest = hash("sha256", named === undefined ? bytes : Buffer.concat([bytes, Buffer.from(named)]));
+  try {
+    const content = unpacked(bytes);
+    const encoding =
+      named === undefined ? inherited(content, runKeyOf({ ...settings, seedsDigest }), earlier) : undefined;
+    const list = Buffer.from(inUnicode(content, named ?? encoding));
+    const mayMatter = needsEncoding(list) || isZip(list) || list.includes("@");
+    const hasPasswords = mayMatter && readUrlFile(list, undefined, AS_SEEDS).credentials !== undefined;
+    return { seedsDigest, hasPasswords, encoding, obstacle: undefined };
+  } catch (error) {
+    // The report of the run names any other fault of the list.
+    if (!(error instanceof EncodingError)) return { ...none, seedsDigest };
+    return { ...kept, obstacle: { kind: "encoding", subject: error.message } };
+  }
+}
+
+/** A list that a release before 0.3 has read keeps the encoding that this release has guessed. */
+function inherited(content: Uint8Array, runKey: string, earlier: EarlierRun): string | undefined {
+  if (earlier.encoding !== undefined || earlier.runKey !== runKey || !needsEncoding(content)) return earlier.encoding;
+  return content[0] === 0 ? "utf-16be" : content[1] === 0 ? "utf-16le" : "windows-1252";
 }
 
 async function versionOf({ seedsFile, seeds }: CrawlSettings): Promise<string | undefined> {

@@ -17,7 +17,7 @@ import { firstSeedUrls } from "../frontier/seed-list.ts";
 import type { CrawlProgress, CrawlTask } from "../run/crawl-calls.ts";
 import type { SeedPreview } from "../scope/scope-preview.ts";
 import type { ScopePreviews } from "../scope/scope-previews.ts";
-import { type CrawlDefinition, isOrdinaryCrawl, readDefinition } from "./crawl-definitions.ts";
+import { type CrawlDefinition, hasLogin, isOrdinaryCrawl, readDefinition } from "./crawl-definitions.ts";
 import { type CrawlPasswords, enteredProxy } from "./crawl-passwords.ts";
 import {
   type CrawlRecord,
@@ -34,8 +34,16 @@ import {
 } from "./crawl-record.ts";
 import { generatedName, settingsOf, withExclusions, withKeptLimits, withSchedule } from "./crawl-settings.ts";
 import type { CrawlStore } from "./crawl-store.ts";
-import { type Crawl, CrawlTasks, type CrawlTasksParts, type CrawlWork } from "./crawl-tasks.ts";
-import { discardReplaced, hasWaitingTrial, isJustKept, type TrialStore, withTrial } from "./crawl-trials.ts";
+import { type Crawl, CrawlTasks, type CrawlTasksParts, type CrawlWork, wouldPublish } from "./crawl-tasks.ts";
+import {
+  discardReplaced,
+  hasRequestedTrial,
+  hasWaitingTrial,
+  isJustKept,
+  type TrialStore,
+  withHold,
+  withTrial,
+} from "./crawl-trials.ts";
 import type { RunSummary } from "./run-summary.ts";
 
 /** Number of ended, unscheduled crawls of users that are kept. */
@@ -84,7 +92,8 @@ export class CrawlLifecycle {
 
   /**
    * @returns the id of the crawl
-   * @throws {CrawlError} `SEED_UNUSABLE`, `SETTING_INVALID`, `COLLECTION_UNKNOWN`, `BROWSER_MISSING`, `SESSION_UNKNOWN`, `SESSION_UNUSABLE`
+   * @throws {CrawlError} `SEED_UNUSABLE`, `SETTING_INVALID`, `COLLECTION_UNKNOWN`, `BROWSER_MISSING`, `SESSION_UNKNOWN`, `SESSION_UNUSABLE`,
+   * `LOGIN_WOULD_PUBLISH`
    */
   async start(request: CrawlRequest, author = ""): Promise<string> {
     const settings = await this.#validated(request, generatedName());
@@ -311,14 +320,17 @@ export class CrawlLifecycle {
     const { trials, nowMs } = this.#parts;
     const entry = await this.#released(given);
     const { key: name, value: settings } = entry;
-    const definition = await readDefinition(entry, this.#definitions.get(name));
+    const before = this.#records.get(name) ?? (await this.#inherit(name));
+    const definition = await readDefinition(entry, this.#definitions.get(name), before);
     this.#definitions.set(name, definition);
     const { timeZone } = settings;
-    const isOnTrial = settings.trial === true || hasWaitingTrial(trials, this.#records.get(name));
+    const isOnTrial = settings.trial === true || hasRequestedTrial(trials, this.#records.get(name));
     const schedule = isOnTrial ? undefined : settings.schedule;
     const wanted = { schedule, timeZone, runKey: definition.runKey, isSuspended: settings.suspend };
-    const before = this.#records.get(name) ?? (await this.#inherit(name));
-    const defined = withDefinition(await this.#withStoredRun(definition, before), wanted, nowMs());
+    const { encoding } = definition;
+    const held = withHold(await this.#withStoredRun(definition, before), wouldPublish(definition, this.#parts));
+    const stored = held.encoding === encoding ? held : { ...held, encoding };
+    const defined = withDefinition(stored, wanted, nowMs());
     const canOpen = this.#parts.collections().includes(settings.collection);
     const current = canOpen ? await withTrial(trials, settings, defined, nowMs()) : defined;
     const archiveUid = crawlObjectOf(name) && this.#parts.archiveUid?.();
@@ -431,6 +443,9 @@ export class CrawlLifecycle {
     const { settings, passwords } = this.#parts;
     const previous = settings.get("crawls", validated.name)?.value;
     const crawl = await passwords.withCredentials(validated, credentials, previous);
+    const { collection, publish, trial } = crawl;
+    if (hasLogin(crawl) && publish !== true && trial !== true && !this.#parts.isPrivate(collection))
+      throw new CrawlError("LOGIN_WOULD_PUBLISH", { collection });
     return proxy === undefined
       ? crawl
       : { ...crawl, proxy: await passwords.save(enteredProxy(proxy, previous?.proxy)) };
@@ -499,6 +514,7 @@ const OBSTACLE_TEXTS: Partial<Record<CrawlObstacle["kind"], (subject: string) =>
   quota: (name) => ` is waiting: the collection "${name}" has reached its quota; raise it, or withdraw files`,
   session: (name) => ` is waiting: save the session ${name}`,
   seeds: (file) => ` lacks its list of URLs, because ${file} is missing or empty, or cannot be read`,
+  encoding: (problem) => ` cannot read its list of URLs: ${problem}`,
   proxy: (url) => ` is waiting: edit it, and enter the password for the proxy ${url} again`,
   pattern: (problem) => `: skipped because ${problem}`,
 };

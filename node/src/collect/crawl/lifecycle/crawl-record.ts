@@ -26,6 +26,10 @@ export interface CrawlRecord {
   readonly isFull?: boolean;
   /** The trial to which the current or last run belongs. `isKept`: the crawl has been released from it. */
   readonly trial?: { readonly id: string; readonly isKept?: boolean } | undefined;
+  /** See `CrawlDefinition`. */
+  readonly encoding?: string | undefined;
+  /** Set while the crawl is held: see `crawl-trials.ts`. */
+  readonly hold?: CrawlStatus["hold"];
   /** When the schedule starts the next run. */
   readonly nextMs?: number | undefined;
   /** The schedule and the time from which `nextMs` was computed. */
@@ -159,7 +163,10 @@ function withRetry(record: CrawlRecord, kind: RetryKind, runKey: string | undefi
 }
 
 export function statusOf({ value, owner }: Entry<CrawlSettings>, record: CrawlRecord): Omit<CrawlStatus, "isCurrent"> {
-  const { credentials: _credentials, ...settings } = value;
+  const { credentials: _credentials, ...settings } = {
+    ...(record.encoding && { encoding: record.encoding }),
+    ...value,
+  };
   const { progress, isOver, round } = record;
   const { name: _name, round: _round, retries: _retries, sites: _sites, ...figures } = progress ?? NOT_STARTED;
   const { seedDate, seedUrl, ...counts } = figures;
@@ -180,6 +187,7 @@ export function statusOf({ value, owner }: Entry<CrawlSettings>, record: CrawlRe
     round,
     ...(lastRun && { lastRun }),
     ...(record.trial && { trialId: record.trial.id }),
+    ...(record.hold && { hold: record.hold }),
     ...(Number.isFinite(nextMs) ? { nextMs } : {}),
     ...(seedDate === undefined ? {} : { timestamp: seedDate.replace(/\D/g, "").slice(0, 14) }),
   };

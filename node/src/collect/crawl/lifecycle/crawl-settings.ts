@@ -36,7 +36,7 @@ export function settingsOf(
   nowMs: number,
 ): CrawlSettings {
   const { seed, moreSeeds = [], scope = "Page", browser = false, session, networks, limits } = request;
-  const { hostLimits, delayMs, perHost, interact, trial } = request;
+  const { hostLimits, delayMs, perHost, interact, trial, publish } = request;
   const options = captureOptionsOf(request);
   const seeds = [...new Set([seed, ...moreSeeds].flatMap(seedsIn))];
   if (seeds.length > REQUEST_LIMITS.seeds) {
@@ -51,6 +51,7 @@ export function settingsOf(
     browser,
     ...(interact === false && { interact }),
     ...(trial === true && { trial }),
+    ...(publish === true && { publish }),
     ...options,
     ...postsOf(request),
     ...stepsOf(request),

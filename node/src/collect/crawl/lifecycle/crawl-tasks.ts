@@ -10,13 +10,15 @@ import type { SkippedPage } from "../frontier/skipped-pages.ts";
 import type { CrawlTask } from "../run/crawl-calls.ts";
 import { siteOf } from "../scope/scope.ts";
 import type { SiteTask } from "../sites/site-orders.ts";
-import type { CrawlDefinition } from "./crawl-definitions.ts";
+import { type CrawlDefinition, hasLogin } from "./crawl-definitions.ts";
 import type { CrawlPasswords } from "./crawl-passwords.ts";
 import { type CrawlRecord, isHalted, isIdle, isRunning } from "./crawl-record.ts";
 import { lacksTrial } from "./crawl-trials.ts";
 
 export interface CrawlTasksParts {
   readonly collections: () => readonly string[];
+  /** By its lasting rules, or those of its owner. A collection that is only closed for now is not private. */
+  readonly isPrivate: (collection: string) => boolean;
   /** Whether the collection has reached its quota, together with the files that these crawls have not stored yet. */
   readonly isFull?: (collection: string, crawls: readonly string[]) => Promise<boolean>;
   /** The withdrawn addresses that crawls into a collection leave out. */
@@ -46,6 +48,12 @@ interface Candidate extends Crawl {
   readonly credentials: CrawlTask["credentials"];
   readonly obstacle: CrawlObstacle | undefined;
 }
+
+/** Whether more than staff could read what the crawl's login shows, although nobody has asked for that. */
+export const wouldPublish = (
+  { hasPasswords, entry: { value } }: CrawlDefinition,
+  { isPrivate }: Pick<CrawlTasksParts, "isPrivate">,
+): boolean => (hasPasswords || hasLogin(value)) && value.publish !== true && !isPrivate(value.collection);
 
 export class CrawlTasks {
   readonly #parts: CrawlTasksParts;
@@ -114,16 +122,22 @@ export class CrawlTasks {
       !this.#parts.collections().includes(collection) && { kind: "collection", subject: collection },
       // Its trial could not be opened, and its files must not go into the collection.
       trial === true && lacksTrial(crawl.record) && { kind: "collection", subject: collection },
+      this.#lacksHold(crawl) && { kind: "login", subject: collection },
       // Otherwise it would archive login pages.
       session !== undefined && login === undefined && { kind: "session", subject: session },
       proxy?.passwordSecret !== undefined && proxyPassword === undefined && { kind: "proxy", subject: proxy.url },
       credentialsSecret !== undefined && credentials === undefined && { kind: "credentials", subject: "" },
-      // A run has read its seeds at its start.
-      !(crawl.definition.obstacle?.kind === "seeds" && isRunning(crawl.record)) && crawl.definition.obstacle,
+      definitionObstacle(crawl),
       full.has(collection) && { kind: "quota", subject: collection },
     ];
     const obstacle = obstacles.find(Boolean) || undefined;
     return { ...crawl, take: shares.get(name) ?? [], login, proxyPassword, credentials, obstacle };
+  }
+
+  /** Campaigns have no trials. */
+  #lacksHold({ definition, record }: Crawl): boolean {
+    const getsTrial = this.#client !== "campaigns" && (record.isOver || !lacksTrial(record));
+    return !getsTrial && wouldPublish(definition, this.#parts);
   }
 
   /** A crawl keeps its browser until the thread has reported that its run is halted. */
@@ -156,13 +170,14 @@ export class CrawlTasks {
   #taskOf(candidate: Candidate): CrawlTask {
     const { definition, record, take, login, proxyPassword, credentials, obstacle } = candidate;
     const { key: name, value } = definition.entry;
-    const { campaign: _campaign, suspend: _suspend, trial: _trial, ...settings } = value;
+    const { campaign: _campaign, suspend: _suspend, trial: _trial, publish: _publish, ...settings } = value;
     const { exclude = [] } = settings;
     const known = this.#patterns.get(name) ?? exclude;
     const newExclusions = known === exclude ? [] : exclude.filter((pattern) => !known.includes(pattern));
     const isSuspended = !record.isOver && (isHalted(record) || obstacle !== undefined);
     return {
       ...settings,
+      ...(definition.encoding && { encoding: definition.encoding }),
       seedsDigest: definition.seedsDigest,
       round: record.round,
       isFull: record.isFull === true,
@@ -226,4 +241,10 @@ function needsThread(record: CrawlRecord, task: CrawlTask): boolean {
   if (task.isStopped === true || isRunning(record)) return true;
   if (task.isPaused === true) return task.newExclusions !== undefined;
   return !isIdle(record) || (task.orders?.length !== 0 && task.mustWait !== true);
+}
+
+/** A run has read its seeds at its start, so a fault of their file does not stop it. */
+function definitionObstacle({ definition: { obstacle }, record }: Crawl): CrawlObstacle | undefined {
+  const isOfSeeds = obstacle?.kind === "seeds" || obstacle?.kind === "encoding";
+  return isOfSeeds && isRunning(record) ? undefined : obstacle;
 }

@@ -6,9 +6,11 @@ const AWAITED: Readonly<Record<CrawlObstacle["kind"], (subject: string) => strin
   quota: (name) => `the collection ${name} has reached its quota; raise it, or withdraw files`,
   session: (name) => `the archive has no saved login ${name}; save it on its page /crawls/sessions`,
   seeds: () => "the list of seeds has not arrived",
+  encoding: (problem) => `the list of seeds cannot be read: ${problem}`,
   pattern: (problem) => problem,
   proxy: (url) => `the password of the proxy ${url} is missing`,
   credentials: () => "the user name and password of a seed are missing",
+  login: (name) => `it has a login, and the collection ${name} is not private; make it private, or set publish`,
   browser: () => "the crawl waits for a browser",
 };
 

@@ -4,8 +4,7 @@ import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { peek } from "../../../archive/warc/index.ts";
-import { decodeSavedText, isUtf16 } from "../../../contract/input/saved-text.ts";
-import { declaredCharset, decodeAs } from "../../../search/text/charset.ts";
+import { declaredCharset, decodeText } from "../../../search/text/charset.ts";
 
 /** What sitemaps.org allows for one file, decompressed. */
 const MAX_BYTES = 50 * 1024 ** 2;
@@ -16,7 +15,7 @@ const ROOT = /<(?:[\w.-]{1,40}:)?(urlset|sitemapindex|rss|rdf|feed)[\s>]/i;
 const PAGE = /<(?:!doctype\s+html|html|head|body|svg|script|pre|textarea)[\s>]/i;
 const LINES = /^\s*https?:\/\/\S+(?:\s|$)/i;
 const JSON_FEED = /^\s*\{[\s\S]*"https?:\\?\/\\?\/jsonfeed\.org\\?\/version/;
-/** Charsets for which `decodeSavedText` is right, and also copes with stray bytes. */
+/** Servers declare these by default, so the bytes decide. */
 const WESTERN = /^(?:utf|ucs|unicode|iso-?8859-1$|latin-?1$|windows-1252|cp1252|(?:us-)?ascii)/;
 
 export type ListFormat = "xml" | "json" | "lines";
@@ -42,7 +41,8 @@ export async function listTextOf(body: AsyncIterable<Uint8Array>, hints: ListHin
   let size = 0;
   let format: ListFormat | undefined;
   let isWhole = true;
-  const examine = () => formatOf(decodeSavedText(Buffer.concat(parts, Math.min(size, HEAD_BYTES))), hints);
+  const examine = () =>
+    formatOf(decodeText(Buffer.concat(parts, Math.min(size, HEAD_BYTES)), ";charset=latin1", false).text, hints);
   try {
     for await (const part of decompressed(body)) {
       parts.push(part);
@@ -82,7 +82,7 @@ function decoded(bytes: Buffer, contentType: string | undefined): string {
   const inner = /<\?xml[^>]*\sencoding\s*=\s*["']([\w-]+)/i.exec(bytes.toString("latin1", 0, 1_024))?.[1];
   const declared = [declaredCharset(`;charset=${inner ?? ""}`), declaredCharset(contentType)];
   const legacy = declared.find((name) => name !== undefined && !WESTERN.test(name));
-  return legacy === undefined || isUtf16(bytes) || isUtf8(bytes) ? decodeSavedText(bytes) : decodeAs(bytes, legacy);
+  return decodeText(bytes, legacy === undefined || isUtf8(bytes) ? undefined : `;charset=${legacy}`, false).text;
 }
 
 /** Sitemaps are often gzip files, independently of any content coding. */

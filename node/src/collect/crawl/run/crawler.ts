@@ -450,6 +450,7 @@ const LIVE_MEMBERS: ReadonlySet<string> = new Set<keyof CrawlTask>([
   "schedule",
   "timeZone",
   "seedsFile",
+  "encoding",
   "orders",
   "login",
   "isStopped",

@@ -50,6 +50,7 @@ async function setUp(initial: Partial<SiteCrawlSettings> = {}) {
         onChange: () => {},
       },
       collections: () => ["default"],
+      isPrivate: () => false,
       sessions: { stateOf: async () => undefined },
       passwords: { of: async () => undefined, credentialsOf: async () => undefined },
       browsers: new BrowserLimit(),

@@ -9,7 +9,7 @@ export type { HeldPayload, SiteOrder, SiteProgress };
 /** Only a change of `collection` starts the run again. */
 export type SiteCrawlSettings = Omit<
   CrawlConfig,
-  "name" | "seeds" | "seedsFile" | "schedule" | "timeZone" | "share" | "browser"
+  "name" | "seeds" | "seedsFile" | "encoding" | "schedule" | "timeZone" | "share" | "browser"
 >;
 
 /** A crawl without an entry in the settings. It has no record and no page: its source keeps the results. */

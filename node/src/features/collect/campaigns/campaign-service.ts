@@ -24,6 +24,7 @@ type CrawlFields =
   | "browser"
   | "interact"
   | "session"
+  | "publish"
   | "networks"
   | "limits";
 

@@ -6,6 +6,7 @@ import type { Caller } from "../../../archive/caller.ts";
 import { CommandSchema, CreationSchema, newEntry, SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
 import type { CampaignStatus } from "../../../protocol/campaign-status.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -70,12 +71,11 @@ export const campaignFormRoutes: Routes<FeatureNeeds> = async (app, options) => 
   ) => {
     const caller = callerOf(reply.request);
     const status = visibleCampaign(options, name, caller);
-    const entry = campaigns.entryOf(name);
-    const saved = status.role === "owner" && entry ? optionValues(entry) : ownTermValues(status.ownTerms ?? {});
+    const saved = savedValues(options, status);
     // A form does not send its unticked boxes.
     const values = typed["action"] === "edit" || typed["action"] === "terms" ? typed : { ...saved, ...typed };
     const readOnly = whyReadOnly(options, status, caller);
-    const page = { ...(await formOf(options, reply.request)), ...outcome, status, values, readOnly };
+    const page = { ...(await formOf(options, reply.request)), ...outcome, status, saved, values, readOnly };
     return sendPage(reply, (language) => settingsPage(page, language));
   };
 
@@ -121,6 +121,8 @@ export const campaignFormRoutes: Routes<FeatureNeeds> = async (app, options) => 
 
   app.post(SETTINGS_PATH, { ...formRoute(SENDING, { querystring: Named }), bodyLimit }, async (request, reply) => {
     const { name } = request.query;
+    if ("opened" in fieldsOf(request.body))
+      keepOthersChanges(request.body, savedValues(options, visibleCampaign(options, name, callerOf(request))));
     const fields = fieldsOf(request.body);
     try {
       const result = await change(options, request, name);
@@ -131,6 +133,11 @@ export const campaignFormRoutes: Routes<FeatureNeeds> = async (app, options) => 
     return reply.redirect(campaigns.service.get(name) ? campaignPath(name) : CAMPAIGN_PATHS.list, 303);
   });
 };
+
+function savedValues({ campaigns }: FeatureNeeds, status: CampaignStatus) {
+  const entry = campaigns.entryOf(status.name);
+  return status.role === "owner" && entry ? optionValues(entry) : ownTermValues(status.ownTerms ?? {});
+}
 
 function whyReadOnly(options: FeatureNeeds, status: CampaignStatus, caller: Caller): SettingsPage["readOnly"] {
   const owner = shownOwner(status.managedBy, options.owner);

@@ -2,6 +2,7 @@
 
 import { CAMPAIGN_LIMITS } from "../../../contract/settings/campaign.ts";
 import { SEED_LIST_BYTES } from "../../../model/crawls/campaign-requests.ts";
+import { encodingField } from "../../../web/ui/encoding-field.ts";
 import { checkboxField, type FormValues, inputField, linesField, selectField } from "../../../web/ui/form-controls.ts";
 import { Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
@@ -35,7 +36,7 @@ export function seedFields(values: FormValues, hint: string, language: Language)
   const t = CAMPAIGN_TEXTS[language].form;
   return html`${linesField({ name: "seeds", label: CRAWL_TEXTS[language].form.seeds, hint }, values)}
 <label for="file">${t.file}</label><input id="file" name="file" type="file" aria-describedby="file-hint">
-<p class="hint" id="file-hint">${t.fileHint(SEED_LIST_BYTES / 1024 ** 2)}</p>`;
+<p class="hint" id="file-hint">${t.fileHint(SEED_LIST_BYTES / 1024 ** 2)}</p>${encodingField(values, language)}`;
 }
 
 /** A login that was deleted stays selected. Otherwise saving would silently remove it. */
@@ -44,7 +45,8 @@ function sessionField({ sessions, values }: CampaignForm, language: Language): H
   const names = [...new Set([...sessions, String(values["session"] ?? "")])].filter((name) => name !== "");
   if (names.length === 0) return undefined;
   const choices = [["", none] as const, ...names.map((name) => [name, name] as const)];
-  return selectField({ name: "session", label: form.session, hint: form.sessionHint }, choices, values);
+  return html`${selectField({ name: "session", label: form.session, hint: form.sessionHint }, choices, values)}
+${checkboxField({ name: "publish", label: form.publish }, values)}`;
 }
 
 function groupField({ groups, values }: CampaignForm, language: Language): Html | undefined {

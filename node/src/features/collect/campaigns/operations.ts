@@ -1,8 +1,10 @@
 /** The operations on campaigns. The service writes their entries in the audit log. */
 
-import Type from "typebox";
+import Type, { type Static } from "typebox";
+import { messageOf } from "../../../contract/coded-error.ts";
 import { NodeIdSchema } from "../../../contract/documents/documents.ts";
 import { SITE } from "../../../contract/settings/campaign.ts";
+import { ENCODING } from "../../../contract/settings/fields.ts";
 import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import {
   AcceptanceSchema,
@@ -18,11 +20,14 @@ import { COMMAND_BYTES } from "../../../model/replicas/member-api.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Call, Previewed } from "../../../operations/operation.ts";
 import { operationsWith } from "../../../operations/operation.ts";
+import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../../protocol/campaign-status.ts";
 import { downloadsWith, readReport } from "../../downloads.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import type { SeedInput } from "./campaign-service.ts";
 import { seedsText } from "./downloads.ts";
+import { invalid } from "./errors.ts";
 import { visibleCampaigns } from "./listed.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { elsewhereOf, ownOmissions, unfinishedSitesOf } from "./omissions.ts";
@@ -37,15 +42,23 @@ const SEEDS_MS = 10 * 60_000;
 const name = Type.String({ maxLength: 63, description: "Name of the campaign in this archive" });
 const Named = Type.Object({ name });
 const Offered = { peer: NodeIdSchema, campaign: Type.String({ maxLength: 1_000, description: "Its name there" }) };
-const seeds = Type.Union([Type.Array(Type.String()), Type.Object({ file: Type.String() })], {
-  description: "URLs or hosts, or the content of a list in base64",
-});
+const seeds = Type.Union(
+  [Type.Array(Type.String()), Type.Object({ file: Type.String(), encoding: Type.Optional(Type.String(ENCODING)) })],
+  {
+    description: "URLs or hosts, or the content of a list in base64",
+  },
+);
 
 const CHANGING = { ...OF_CONTRIBUTORS, audit: "by-service" } as const;
 const WITH_SEEDS = { ...CHANGING, timeoutMs: SEEDS_MS, maxInputBytes: COMMAND_BYTES };
 
-const seedsIn = (given: string[] | { file: string }) =>
-  Array.isArray(given) ? given : Buffer.from(given.file, "base64");
+function seedsIn(given: Static<typeof seeds>): SeedInput {
+  try {
+    return Array.isArray(given) ? given : inUnicode(Buffer.from(given.file, "base64"), given.encoding);
+  } catch (error) {
+    throw invalid(`the list cannot be read: ${messageOf(error)}`);
+  }
+}
 
 function seedChange(method: "addSeeds" | "removeSeeds", summary: string) {
   return operation({

@@ -16,7 +16,7 @@ import { invalid } from "./errors.ts";
 
 /** @throws {CampaignError} `CAMPAIGN_INVALID` */
 export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs: number): CrawlConfig {
-  const { scope, browser, interact, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
+  const { scope, browser, interact, publish, networks, delayMs, hostLimits, capacity, leaseSeconds, exclude } = options;
   const merged = { ...crawl, ...options };
   const { session, schedule, timeZone } = merged;
   const removable = { ...byOption(CAPTURE_BOUNDS, (name) => merged[name]), session };
@@ -25,7 +25,7 @@ export function withOptions(crawl: CrawlConfig, options: CampaignOptions, nowMs:
   const next = {
     ...withoutUndefined({ ...crawl, ...removable }),
     ...namedCaptureOptions(options),
-    ...withoutUndefined({ scope, browser, interact, networks, delayMs, hostLimits }),
+    ...withoutUndefined({ scope, browser, interact, publish, networks, delayMs, hostLimits }),
     limits: { ...crawl.limits, ...withoutUndefined(options.limits ?? {}) },
     campaign: { ...campaign, ...withoutUndefined({ capacity, leaseSeconds, group }) },
   } as CrawlConfig;

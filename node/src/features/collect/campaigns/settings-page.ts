@@ -8,6 +8,7 @@ import { checkboxField, linesField, selectField } from "../../../web/ui/form-con
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { campaignPath } from "../../../web/ui/paths.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { refusalNotice } from "../crawls/forms.ts";
@@ -16,6 +17,8 @@ import type { SeedChange } from "./campaign-service.ts";
 import { type CampaignForm, MULTIPART, optionFields, ownTermFields, seedFields } from "./forms.ts";
 
 export interface SettingsPage extends CampaignForm {
+  /** The stored options or terms. */
+  readonly saved: CampaignForm["values"];
   readonly status: CampaignStatus;
   /** Why there are no forms. */
   readonly readOnly: "inFile" | "inKubernetes" | "restricted" | undefined;
@@ -65,7 +68,7 @@ function ownerForms(page: SettingsPage, language: Language): Html {
   const single = html`${linesField({ name: "sites", label: labels.sites, hint: t.sitesHint, attributes: html`required` }, values)}
 ${selectField({ name: "assignee", label: t.crawledBy }, [...members, ["", anyone]], values)}
 <div class="crawl-actions">${button("assign", labels.assign)}${button("use-browser", t.useBrowser)}${button("no-browser", t.noBrowser)}</div>`;
-  const options = html`${optionFields(page, language)}${button("edit", ENTRY_TEXTS[language].save)}<p class="hint">${t.optionsHint}</p>`;
+  const options = html`${openedField(page.saved)}${optionFields(page, language)}${button("edit", ENTRY_TEXTS[language].save)}<p class="hint">${t.optionsHint}</p>`;
   return html`<div><h2>${t.seeds}</h2><p class="facts">${seedsOn(seeds, sites)}</p>${form(page, changeSeeds)}
 <h2>${t.invited}</h2>${invitations(page, language)}
 <h2 id="single">${t.single}</h2>${form(page, single)}</div>
@@ -93,6 +96,11 @@ function invitations(page: SettingsPage, language: Language): Html {
 function participantForms(page: SettingsPage, language: Language): Html {
   const t = CAMPAIGN_TEXTS[language];
   const suspension = checkboxField({ name: "suspend", label: t.invitation.suspend }, page.values);
-  const fields = [suspension, ownTermFields(page, html``, language), button("terms", ENTRY_TEXTS[language].save)];
+  const fields = [
+    openedField(page.saved),
+    suspension,
+    ownTermFields(page, html``, language),
+    button("terms", ENTRY_TEXTS[language].save),
+  ];
   return html`<div><h2>${t.page.ownTerms}</h2>${form(page, fields)}</div><div>${ending(page, "leave", language)}</div>`;
 }

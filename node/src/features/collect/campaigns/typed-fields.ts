@@ -24,13 +24,14 @@ export function fieldsOf(body: unknown): TypedValues {
 }
 
 /** @returns the list in base64 @throws {CampaignError} `CAMPAIGN_INVALID` */
-export async function seedsOf(body: unknown): Promise<{ readonly file: string }> {
+export async function seedsOf(body: unknown): Promise<{ readonly file: string; readonly encoding?: string }> {
   const { file } = (body ?? {}) as { readonly file?: unknown };
   const pasted = filled(fieldsOf(body)["seeds"]);
   const uploaded = file instanceof Blob && file.size > 0 ? file : undefined;
   if ((uploaded === undefined) === (pasted === undefined)) throw invalid("either paste the URLs or upload a list");
   const bytes = uploaded === undefined ? Buffer.from(pasted ?? "") : Buffer.from(await uploaded.arrayBuffer());
-  return { file: bytes.toString("base64") };
+  const encoding = filled(fieldsOf(body)["encoding"]);
+  return { file: bytes.toString("base64"), ...(encoding && { encoding }) };
 }
 
 /** Drops absent members. @throws {CampaignError} `CAMPAIGN_INVALID` */
@@ -66,6 +67,7 @@ export function typedOptions(fields: TypedValues, present?: CrawlConfig): Option
     ...{ browser, interact, hostLimits, delayMs, exclude, schedule, timeZone },
     ...byOption(CAPTURE_BOUNDS, (name) => options[name] ?? null),
     session,
+    ...((options.publish || present?.publish) && { publish: options.publish }),
     limits: { pages: null, bytes: null, seconds: null, ...options.limits },
     capacity: capacityOf(fields),
     group: fields["group"] === undefined ? undefined : (filled(fields["group"]) ?? null),
@@ -87,9 +89,10 @@ export function ownTermValues(terms: OwnTerms): FormValues {
 
 export function typedOwnTerms(fields: TypedValues): OwnTerms {
   const isTicked = (name: string) => fields[name] !== undefined;
-  const { limits = {}, delayMs, session, browser } = readCrawlForm(fields, invalid);
+  const { limits = {}, delayMs, session, publish, browser } = readCrawlForm(fields, invalid);
   return checked(OwnTermsSchema, {
     ...{ limits, session, browser },
+    ...(publish === true && { publish }),
     capacity: capacityOf(fields),
     minDelayMs: delayMs,
     networks: linesOf(fields["networks"] ?? ""),

@@ -1,6 +1,7 @@
 /** `/api/v1/coverage`: which archives hold the sites of a list. */
 
 import Type from "typebox";
+import { ENCODING } from "../../../contract/settings/fields.ts";
 import { MAX_OTHER_ARCHIVES } from "../../../contract/settings/other-archives.ts";
 import { linkTo } from "../../../web/links.ts";
 import { textReply } from "../../../web/responses/schemas.ts";
@@ -20,6 +21,7 @@ const config = { ...CHECKING, isCheckedFirst: true };
 const params = Type.Object({ id: CheckId });
 
 const Start = Type.Object({
+  encoding: Type.Optional(Type.String(ENCODING)),
   scope: Type.Enum([...CHECK_SCOPES], {
     default: "trusted",
     description: "Who gets the list: `trusted` peers, `all` known peers, or no peer (`local`)",
@@ -63,8 +65,8 @@ export const coverageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     },
   );
   app.post(PATH, { ...start, bodyLimit: LIST_LIMITS.bytes }, async (request, reply) => {
-    const list = { file: Buffer.isBuffer(request.body) ? request.body.toString("base64") : "" };
-    const { scope, archive: archives } = request.query;
+    const { scope, archive: archives, encoding } = request.query;
+    const list = { file: Buffer.isBuffer(request.body) ? request.body.toString("base64") : "", encoding };
     const id = await call(options, request, "coverage-start", { list, scope, archives });
     reply.code(202).header("location", linkTo(request, `${PATH}/${id}`));
     return checkMessage(await call(options, request, "coverage-status", { id }));

@@ -6,6 +6,7 @@ const HTTP_PROBLEMS = {
   LIST_EMPTY: "bad-request",
   LIST_TOO_LONG: "payload-too-large",
   LIST_DAMAGED: "bad-request",
+  LIST_ENCODING: "bad-request",
   CHECK_UNKNOWN: "not-found",
   CHECKS_BUSY: "overloaded",
   ARCHIVE_UNKNOWN: "bad-request",
@@ -21,6 +22,7 @@ export const CoverageError = errorKind(
       `a list has at most ${sites.toLocaleString("en")} sites and ${mebibytes} MiB: divide it`,
     LIST_DAMAGED: ({ mebibytes }: { mebibytes: number }) =>
       `the compressed list is damaged, or larger than ${mebibytes} MiB`,
+    LIST_ENCODING: ({ problem }: { problem: string }) => `the list cannot be read: ${problem}`,
     /** Also for the check of another user. */
     CHECK_UNKNOWN: () =>
       "there is no such check; results are kept for an hour after their last use: check the list again",

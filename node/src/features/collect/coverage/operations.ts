@@ -1,11 +1,13 @@
 /** The operations on coverage checks. A check belongs to whoever started it, and changes nothing in the archive. */
 
 import Type from "typebox";
+import { ENCODING } from "../../../contract/settings/fields.ts";
 import { operationsWith } from "../../../operations/operation.ts";
 import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
 import { CHECK_SCOPES, LIST_LIMITS, SITE_FILTERS } from "./limits.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { CheckId, CheckStatusSchema, SitePageSchema } from "./schemas.ts";
+import { listInUnicode } from "./site-list.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
@@ -23,9 +25,12 @@ export const COVERAGE_OPERATIONS = {
     ...OF_CONTRIBUTORS,
     summary: "Start to check which archives hold the sites of a list",
     input: Type.Object({
-      list: Type.Union([Type.String(), Type.Object({ file: Type.String() })], {
-        description: "Text, CSV or a bookmark export, or the content of such a file or of an XLSX file in base64",
-      }),
+      list: Type.Union(
+        [Type.String(), Type.Object({ file: Type.String(), encoding: Type.Optional(Type.String(ENCODING)) })],
+        {
+          description: "Text, CSV or a bookmark export, or the content of such a file or of an XLSX file in base64",
+        },
+      ),
       scope: Type.Enum([...CHECK_SCOPES], { description: "Which peers get the list" }),
       archives: Type.Optional(Type.Array(Type.String(), { description: "Ids of Memento and CDX archives to ask too" })),
     }),
@@ -34,7 +39,8 @@ export const COVERAGE_OPERATIONS = {
     timeoutMs: 90_000,
     maxInputBytes: 2 * LIST_LIMITS.bytes,
     run: ({ coverage }, { list, scope, archives }, { caller, signal }) => {
-      const bytes = typeof list === "string" ? Buffer.from(list) : Buffer.from(list.file, "base64");
+      const bytes =
+        typeof list === "string" ? Buffer.from(list) : listInUnicode(Buffer.from(list.file, "base64"), list.encoding);
       return coverage.start(bytes, { scope, archives }, caller, signal);
     },
   }),

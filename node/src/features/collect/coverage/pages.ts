@@ -2,6 +2,7 @@
 
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice, formTokenField } from "../../../web/ui/elements.ts";
+import { encodingField } from "../../../web/ui/encoding-field.ts";
 import { checkbox, refilled } from "../../../web/ui/form-controls.ts";
 import { Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
@@ -63,7 +64,7 @@ export function listPage(form: ListForm, language: Language): string {
 <textarea id="sites" name="sites" rows="10" spellcheck="false" autocapitalize="off" aria-describedby="sites-hint" placeholder="example.org&#10;example.com/blog">${refilled(sites)}</textarea>
 <p class="hint" id="sites-hint">${t.sitesHint}</p>
 <label for="file">${t.file}</label><input type="file" id="file" name="file" aria-describedby="file-hint">
-<p class="hint" id="file-hint">${t.fileHint(LIST_LIMITS.sites)}</p>
+<p class="hint" id="file-hint">${t.fileHint(LIST_LIMITS.sites)}</p>${encodingField({}, language)}
 <fieldset class="coverage-scope" aria-describedby="scope-hint"><legend>${t.scope}</legend>${CHECK_SCOPES.map(choice)}</fieldset>
 <p class="hint" id="scope-hint">${t.scopeHint}</p>${archiveChoice(form, language)}
 <button>${t.submit}</button></form>`;
@@ -81,6 +82,8 @@ function refusalText(refusal: ListForm["refusal"], language: Language): Part {
       return t.tooLong(refusal.details.sites, refusal.details.mebibytes);
     case "LIST_DAMAGED":
       return t.damaged(refusal.details.mebibytes);
+    case "LIST_ENCODING":
+      return t.encoding;
     case "CHECKS_BUSY":
       return t.busy;
     case "ARCHIVE_UNKNOWN":

@@ -24,6 +24,7 @@ const FORM_BYTES = LIST_LIMITS.bytes + 1024 ** 2;
 const List = Type.Object({
   sites: Type.String({ default: "" }),
   file: Type.Optional(Type.Unknown()),
+  encoding: Type.String({ default: "" }),
   scope: Type.Enum([...CHECK_SCOPES], { default: "trusted" }),
 });
 const OfCheck = Type.Object({ id: CheckId });
@@ -55,7 +56,7 @@ export const coveragePageRoutes = onPrimary<FeatureNeeds>(async (app, options) =
     bodyLimit: FORM_BYTES,
   };
   app.post(COVERAGE_PATHS.form, listRoute, async (request, reply) => {
-    const { sites, file, scope } = request.body;
+    const { sites, file, encoding, scope } = request.body;
     const archives = offered().flatMap(({ id }) => (archiveField(id) in request.body ? id : []));
     const refuse = (refusal: ListForm["refusal"]) =>
       sendPage(reply.code(400), (language) =>
@@ -63,7 +64,7 @@ export const coveragePageRoutes = onPrimary<FeatureNeeds>(async (app, options) =
       );
     const hasFile = file instanceof Blob && file.size > 0;
     if (hasFile && sites.trim() !== "") return refuse("both");
-    const list = hasFile ? { file: Buffer.from(await file.arrayBuffer()).toString("base64") } : sites;
+    const list = hasFile ? { file: Buffer.from(await file.arrayBuffer()).toString("base64"), encoding } : sites;
     try {
       const id = await call(options, request, "coverage-start", { list, scope, archives });
       return await reply.redirect(resultsPath("results", id), 303);

@@ -1,12 +1,14 @@
 /** Reads the list of sites of a coverage check, in any form in which people save lists of seeds. Pure. */
+
 import { siteKeyOf } from "../../../archive/catalog/sites/site-keys.ts";
+import { EncodingError } from "../../../contract/input/saved-text.ts";
+import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
 import {
   asWritten,
   type ListedUrl,
   readUrlFile,
   type Skipped,
   skippedText,
-  type UrlList,
 } from "../../../platform/url-lists/url-list.ts";
 import { isSiteKey } from "../../../protocol/coverage-messages.ts";
 import { CoverageError } from "./errors.ts";
@@ -29,10 +31,10 @@ export interface SiteList {
 const EXAMPLES = 20;
 const TOO_LONG = { sites: LIST_LIMITS.sites, mebibytes: LIST_LIMITS.bytes / 1024 ** 2 };
 
-/** @throws {CoverageError} `LIST_EMPTY`, `LIST_TOO_LONG`, `LIST_DAMAGED` */
+/** @throws {CoverageError} `LIST_EMPTY`, `LIST_TOO_LONG`, `LIST_DAMAGED`, `LIST_ENCODING` */
 export function readSiteList(bytes: Uint8Array): SiteList {
   if (bytes.length > LIST_LIMITS.bytes) throw new CoverageError("LIST_TOO_LONG", TOO_LONG);
-  const list = urlsOf(bytes);
+  const list = reading(() => readUrlFile(bytes, LIST_LIMITS.bytes));
   const sites = new Map<string, ListedSite>();
   const unusable: Skipped[] = [];
   for (const listed of list.urls) {
@@ -52,10 +54,15 @@ function spellingOf(listed: ListedUrl): string {
   return listed.hasScheme ? listed.url : asWritten(listed).replace(/^([^/:]+)\/$/, "$1");
 }
 
-function urlsOf(bytes: Uint8Array): UrlList {
+/** @throws {CoverageError} `LIST_ENCODING`, `LIST_DAMAGED` */
+export const listInUnicode = (bytes: Uint8Array, encoding: string | undefined): Uint8Array =>
+  reading(() => inUnicode(bytes, encoding, LIST_LIMITS.bytes));
+
+function reading<T>(read: () => T): T {
   try {
-    return readUrlFile(bytes, LIST_LIMITS.bytes);
-  } catch (error) {
-    throw new CoverageError("LIST_DAMAGED", TOO_LONG, { cause: error });
+    return read();
+  } catch (cause) {
+    if (cause instanceof EncodingError) throw new CoverageError("LIST_ENCODING", { problem: cause.message });
+    throw new CoverageError("LIST_DAMAGED", TOO_LONG, { cause });
   }
 }

@@ -12,6 +12,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { TABLE_TEXTS } from "../sites/table/state-items.ts";
 import { trialCheckbox } from "../trials/trial-items.ts";
@@ -77,7 +78,7 @@ export function newCrawlPage(form: CrawlForm, preview: ScopePreview | undefined,
   const hint = html`${labels.seedsHint(REQUEST_LIMITS.seeds)} ${TABLE_TEXTS[language].onlyAddresses}`;
   const seeds = { label: labels.seeds, hint, attributes: html`required` };
   const title = { label: labels.title, hint: labels.titleHint, attributes: html`maxlength="${CRAWL_TITLE_CHARS}"` };
-  const fields = html`<form class="fields" method="post" action="${edited === undefined ? "/crawls/new" : editCrawlPath(edited.id)}">${formTokenField(form.formToken)}
+  const fields = html`<form class="fields" method="post" action="${edited === undefined ? "/crawls/new" : editCrawlPath(edited.id)}">${formTokenField(form.formToken)}${edited && openedField(values)}
 ${linesField({ name: "seeds", ...seeds }, values)}
 ${hasChoice ? checkboxField({ name: "skip", label: edited === undefined ? urlList.accept : edit.accept }, values) : undefined}
 ${inputField({ name: "title", ...title }, values)}
@@ -121,7 +122,8 @@ ${sessions.length === 0 ? undefined : selectField(session, [["", none], ...named
 
 function switches({ values, isAdministrator }: CrawlForm, language: Language): Html {
   const t = CRAWL_TEXTS[language].form;
-  return html`${checkboxField({ name: "browser", label: t.browser }, values)}
+  return html`${checkboxField({ name: "publish", label: t.publish }, values)}
+${checkboxField({ name: "browser", label: t.browser }, values)}
 ${switchFields(values, language)}
 ${isAdministrator ? checkboxField({ name: "private", label: t.private }, values) : undefined}`;
 }

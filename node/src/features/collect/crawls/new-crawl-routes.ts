@@ -15,6 +15,7 @@ import { originOf } from "../../../web/links.ts";
 import { archivedUrl } from "../../../web/requests/archived-url.ts";
 import { contributorIn } from "../../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../../web/requests/enforce-roles.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { routeCondition } from "../../../web/requests/route-condition.ts";
@@ -114,6 +115,7 @@ export const newCrawlRoutes: FastifyPluginAsyncTypebox<CrawlPagesOptions> = asyn
     edited?: CrawlStatus,
   ) => {
     const { body } = request;
+    if (edited !== undefined) keepOthersChanges(body, valuesOf(edited.settings));
     const list = readUrlList(body.seeds, AS_SEEDS);
     try {
       checkList(list, body.preview !== undefined || body.skip !== undefined);

@@ -1,4 +1,4 @@
-/** Crawls that captured nothing or missed seeds, and site logins that no longer work. */
+/** Crawls that captured nothing, missed seeds or are held, and site logins that no longer work. */
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
 import { failureCause } from "../../../collect/crawl/lifecycle/failed-crawls.ts";
 import { namedSeeds } from "../../../collect/crawl/report/crawl-report.ts";
@@ -56,5 +56,22 @@ export const crawlProblems: ProblemSource<{ readonly crawls: CrawlLifecycle }> =
         nextStep,
       }),
     );
-  return [...failed, ...missed, ...unusable];
+  const held = listed.flatMap((crawl): readonly StateItem[] => {
+    const { hold, isOver, nextMs, settings } = crawl;
+    // The list of decisions has the trial of one that will not run again.
+    const willRun = settings.trial !== true && (!isOver || nextMs !== undefined || crawl.owner !== "user");
+    if (hold === undefined || !(hold.hasPublished || willRun)) return [];
+    const state = hold.hasPublished ? t.loginPublished : t.loginHeld;
+    return [
+      {
+        sharedText: `${t.crawl(crawl.id)} (${state})`,
+        name: t.crawl(crawlName(crawl)),
+        path: crawlPath(crawl.id),
+        state,
+        level: hold.hasPublished ? "login-pages-published" : "login-crawl-held",
+        nextStep: stepAt(crawlPath(crawl.id), t.loginStep),
+      },
+    ];
+  });
+  return [...failed, ...missed, ...held, ...unusable];
 };

@@ -4,6 +4,7 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../archive/caller.ts";
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { csvStart } from "../../../web/responses/csv.ts";
@@ -27,6 +28,7 @@ import { CRAWL_TEXTS, crawlPath, crawlsPage } from "./pages.ts";
 import { LOGIN_ROLE, roleFor, visibleCrawl, visibleCrawls } from "./permissions.ts";
 import { crawlReportCsv } from "./report-csv.ts";
 import { asCsvDownload, crawlResultRoutes } from "./results-routes.ts";
+import { storedValues } from "./settings-page.ts";
 
 const { call, previewCall } = callsOf(CRAWL_OPERATIONS);
 
@@ -154,6 +156,11 @@ export const crawlPageRoutes = onPrimary<CrawlPagesOptions>(async (app, options)
 
   app.post("/crawl", formRoute(CRAWLING, { querystring: OfCrawl, body: Change }), async (request, reply) => {
     const { query, body } = request;
+    if (body.action === "exclude" || body.action === "schedule")
+      keepOthersChanges(
+        body,
+        storedValues((await visibleCrawl(crawls, query.id, callerOf(request))).settings)[body.action],
+      );
     try {
       await change(request, query.id, body);
     } catch (error) {

@@ -9,7 +9,7 @@ import { OwnerSchema } from "../../../operations/setting-operations.ts";
 
 export const CrawlId = Type.String({ maxLength: 63, description: "Id of the crawl" });
 
-const BEFORE_OPTIONS = ["name", "title", "collection", "seeds", "seedsFile", "scope"] as const;
+const BEFORE_OPTIONS = ["name", "title", "collection", "seeds", "seedsFile", "encoding", "scope"] as const;
 const AFTER_OPTIONS = [
   "schedule",
   "timeZone",
@@ -17,6 +17,7 @@ const AFTER_OPTIONS = [
   "interact",
   "readOnlyPosts",
   "session",
+  "publish",
   "exclude",
   "ignoreRobots",
   "networks",

@@ -10,6 +10,7 @@ import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { collectionPath } from "../../../web/ui/paths.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
@@ -69,9 +70,16 @@ function overview(settings: CrawlConfig, language: Language): Html {
     ),
     row(labels.ignoreRobots, settings.ignoreRobots?.length ? shortList(settings.ignoreRobots) : undefined),
     row(labels.session, session),
+    row(t.publish, settings.publish === true ? t.isPublished : undefined),
     row(labels.proxy, settings.proxy?.url),
   ]}</dl>`;
 }
+
+/** Of the forms that change one setting, by their action. */
+export const storedValues = (settings: CrawlConfig) => ({
+  exclude: { exclude: settings.exclude?.join("\n") },
+  schedule: scheduleValues(settings),
+});
 
 function forms(
   crawl: CrawlStatus,
@@ -79,15 +87,15 @@ function forms(
   language: Language,
 ): Html {
   const t = CRAWL_TEXTS[language].crawl;
-  const { exclude = [] } = crawl.settings;
-  const values = { exclude: exclude.join("\n"), ...scheduleValues(crawl.settings), ...entered };
+  const stored = storedValues(crawl.settings);
+  const values = { ...stored.exclude, ...stored.schedule, ...entered };
   const path = crawlPath(crawl.id);
   const form = (action: CrawlChange["action"], fields: Part, button: string, hint?: string) =>
     html`<div><form class="fields" method="post" action="${action === "delete" ? path.replace("?", `${REVIEW}?`) : path}">${formTokenField(formToken)}${fields}
 <button class="${minorButtonClass(action)}" name="action" value="${action}">${button}</button>${hint && html`<p class="hint">${hint}</p>`}</form></div>`;
   return html`<p><a href="${editCrawlPath(crawl.id)}">${CRAWL_TEXTS[language].edit.title}</a></p>
-<div class="crawl-columns">${form("exclude", exclusionsField(values, language), t.saveExclusions, t.exclusionsHint)}
-${form("schedule", scheduleFields(values, language), t.saveSchedule)}
+<div class="crawl-columns">${form("exclude", [openedField(stored.exclude), exclusionsField(values, language)], t.saveExclusions, t.exclusionsHint)}
+${form("schedule", [openedField(stored.schedule), scheduleFields(values, language)], t.saveSchedule)}
 ${canBecomeSites ? seedsToSitesForm(crawl, formToken, language) : undefined}
 ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}</div>`;
 }
@@ -95,13 +103,14 @@ ${crawl.isOver ? form("delete", undefined, t.delete, t.deleteHint) : undefined}<
 /** Headers and steps are left out: they can hold secrets. */
 function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, language: Language): Html {
   const t = CRAWL_TEXTS[language].crawl;
-  const { name, collection, seeds, seedsFile, scope, schedule, browser, session, exclude } = settings;
-  const { timeZone, interact, readOnlyPosts, networks, suspend } = settings;
+  const { name, collection, seeds, seedsFile, encoding, scope, schedule, browser, session, exclude } = settings;
+  const { timeZone, interact, readOnlyPosts, publish, networks, suspend } = settings;
   const shownSeeds = seeds.length > 0 && seeds.length <= SHOWN_SEEDS ? seeds : undefined;
   const members = {
     collection,
     seeds: shownSeeds,
     seedsFile,
+    encoding,
     scope,
     ...namedCaptureOptions(settings),
     schedule,
@@ -110,6 +119,7 @@ function definition(settings: CrawlConfig, { kind, archive }: CollectionOwner, l
     interact,
     readOnlyPosts,
     session,
+    publish,
     exclude,
     networks,
     suspend,

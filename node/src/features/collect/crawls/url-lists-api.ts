@@ -1,6 +1,10 @@
 /** `POST /api/v1/url-lists`: how crawls read a list of URLs. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
+import { EncodingError } from "../../../contract/input/saved-text.ts";
+import { ENCODING } from "../../../contract/settings/fields.ts";
+import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
 import { readUrlFile, SKIP_REASONS, type UrlList } from "../../../platform/url-lists/url-list.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
@@ -36,15 +40,19 @@ export const urlListRoutes: FastifyPluginAsyncTypebox = async (app) => {
       schema: {
         summary: "Read a list of URLs as a crawl would",
         description:
-          "The body is text, CSV, XLSX or a bookmark export of up to 2 MiB when unpacked. Format and encoding are detected from the " +
+          "The body is text, CSV, XLSX or a bookmark export of up to 2 MiB when unpacked. The format is detected from the " +
           "content. Nothing is fetched or stored.",
         security: [{ token: [] }],
         consumes: ["application/octet-stream"],
+        querystring: Type.Object({ encoding: Type.Optional(Type.String(ENCODING)) }),
         response: { 200: Reply, ...ProblemReplies },
       },
     },
     async (request) => {
-      const { urls, skipped, problems } = listIn(Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0));
+      const { urls, skipped, problems } = listIn(
+        Buffer.isBuffer(request.body) ? request.body : Buffer.alloc(0),
+        request.query.encoding,
+      );
       return {
         urls: urls.map(({ url, hasScheme }) => ({ url, has_scheme: hasScheme })),
         skipped: [...skipped],
@@ -54,10 +62,12 @@ export const urlListRoutes: FastifyPluginAsyncTypebox = async (app) => {
   );
 };
 
-function listIn(bytes: Buffer): UrlList {
+function listIn(bytes: Buffer, encoding: string | undefined): UrlList {
   try {
-    return readUrlFile(bytes, MAX_BYTES);
-  } catch {
+    return readUrlFile(inUnicode(bytes, encoding, MAX_BYTES), MAX_BYTES);
+  } catch (error) {
+    if (error instanceof EncodingError)
+      throw new HttpProblem("bad-request", `the list cannot be read: ${error.message}`);
     throw new HttpProblem("bad-request", "the compressed list is damaged, or larger than 2 MiB");
   }
 }

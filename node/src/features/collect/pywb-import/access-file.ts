@@ -1,6 +1,6 @@
 /** Reads the rules in one of pywb's `.aclj` files: lines of `KEY - JSON`, sorted in reverse. Pure. */
 
-import { decodeSavedText, isUtf16 } from "../../../contract/input/saved-text.ts";
+import { decodeSavedText, evidentEncoding } from "../../../contract/input/saved-text.ts";
 import { membersOf } from "../../../contract/settings/accept-entries.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
 import { CONDITIONS, type Condition, conditionOf } from "./periods.ts";
@@ -42,7 +42,7 @@ export function parseAccessFile(name: string, bytes: Uint8Array): readonly PywbR
 }
 
 function encodingDoubt(bytes: Uint8Array, index: number): string | undefined {
-  if (isUtf16(bytes)) return "the file is in UTF-16";
+  if (evidentEncoding(bytes) !== "utf-8") return "the file is in UTF-16";
   if (index === 0 && bytes[0] === 0xef) return "the line begins with a byte order mark";
   return bytes.includes(0x0d) && !bytes.includes(0x0a) ? "the lines end without a line feed" : undefined;
 }

@@ -18,6 +18,7 @@ import { codeOf, filesAt, type Installation, isMissing } from "./installation.ts
 import type { Note } from "./notes.ts";
 import { foldersWith, type PathIndex } from "./path-index.ts";
 import { isLocal, type PywbCollection } from "./settings.ts";
+import { type UnlistedCaptures, unlistedCaptures, unquoted } from "./unlisted-captures.ts";
 
 export interface CollectionFiles {
   readonly folders: readonly { readonly path: string; readonly files: number; readonly bytes: number }[];
@@ -25,6 +26,8 @@ export interface CollectionFiles {
   readonly urls: readonly string[];
   /** The paths of files in the folders that pywb is not known to serve. */
   readonly unindexed: readonly string[];
+  /** Of the other files in the folders. */
+  readonly unlisted: UnlistedCaptures;
   readonly notes: readonly Note[];
 }
 
@@ -65,13 +68,12 @@ export async function filesOf(
   );
   const indexed = new Set<string>();
   const elsewhere: string[] = [];
-  for await (const name of indexedNames(installation, collection, notes, signal)) {
+  for await (const name of namesIn(indexLines(installation, collection, notes, signal))) {
     // pywb appends the name to the folder.
     const below = join(".", name);
     const isInFolder = present.has(below) && !isListedFirst(name, places);
     if (isInFolder) indexed.add(below);
     else elsewhere.push(name);
-    // The indexes of a large collection take hours to read.
     if (indexed.size === present.size && base === undefined && !hasIndex) break;
   }
   const located = locate(elsewhere.sort(), { installation, places, base }, notes);
@@ -86,6 +88,7 @@ export async function filesOf(
   // Of several files with one name, pywb serves the first.
   const byName = [...indexed].flatMap((name) => present.get(name)?.filter(hasSizeOfFirst) ?? []);
   const served = new Set([...byName, ...all.filter(({ path }) => located.files.has(path))].map(({ id }) => id));
+  const servedPaths = [...new Map(all.filter(({ id }) => served.has(id)).map(({ id, path }) => [id, path])).values()];
   return {
     folders: folders.map(({ path, listed }) => {
       const sizes = [...new Map(listed.map(({ id, bytes }) => [id, bytes])).values()];
@@ -93,6 +96,7 @@ export async function filesOf(
     }),
     urls: located.urls,
     unindexed: [...new Set(all.filter(({ id }) => !served.has(id)).map(({ path }) => path))],
+    unlisted: await unlistedCaptures(servedPaths, indexLines(installation, collection, [], signal), signal),
     notes,
   };
 }
@@ -199,19 +203,17 @@ function archiveFilesIn(root: string, notes: Note[]): readonly Listed[] {
 const idOf = ({ identity, version }: ListedFile, path: string): string =>
   identity === null ? path : `${identity} ${version}`;
 
-/** Each name once. */
-async function* indexedNames(
+async function* indexLines(
   installation: Installation,
   { indexPaths }: PywbCollection,
   notes: Note[],
   signal: AbortSignal,
-): AsyncGenerator<string, void> {
-  const seen = new Set<string>();
+): AsyncGenerator<readonly string[], void> {
   for (const path of indexPaths.filter(isLocal).map((one) => installation.pathOf(one.replace(/^zipnum\+/, "")))) {
     try {
       const indexes = (await isMissing(path)) ? [] : await filesAt(path, INDEX_FILE);
       const files = await Promise.all(indexes.map((index) => partsOf(installation, index)));
-      for (const file of files.flat()) yield* namesIn(file, seen, signal);
+      for (const file of files.flat()) yield* linesOf(file, signal);
     } catch (error) {
       signal.throwIfAborted();
       notes.push({ where: installation.nameOf(path), text: `the index cannot be read: ${codeOf(error)}` });
@@ -228,11 +230,13 @@ async function partsOf(installation: Installation, index: string): Promise<reado
     .map((path) => (/^(?:file:|\/)/.test(path) ? installation.pathOf(path) : join(index, "..", path)));
 }
 
-async function* namesIn(file: string, seen: Set<string>, signal: AbortSignal): AsyncGenerator<string, void> {
-  for await (const lines of linesOf(file, signal)) {
+/** Each name once. */
+async function* namesIn(index: AsyncIterable<readonly string[]>): AsyncGenerator<string, void> {
+  const seen = new Set<string>();
+  for await (const lines of index) {
     for (const line of lines) {
       const quoted = JSON_FILENAME.exec(line)?.[1];
-      const name = quoted === undefined ? line.slice(line.lastIndexOf(" ") + 1).trim() : (JSON.parse(quoted) as string);
+      const name = quoted === undefined ? line.slice(line.lastIndexOf(" ") + 1).trim() : unquoted(quoted);
       if (seen.has(name) || !isArchiveFile(name)) continue;
       seen.add(name);
       yield name;

@@ -1,6 +1,6 @@
 /** Decides which collections and sources an archive needs to serve a pywb installation. Nothing is changed. */
 import { join } from "node:path";
-import { EVERY_ADDRESS } from "../../../contract/collections/visibility-rule.ts";
+import { EVERY_ADDRESS, RULE_LIMITS, rulesProblem } from "../../../contract/collections/visibility-rule.ts";
 import { ALIAS, type CollectionConfig, MAX_ALIASES } from "../../../contract/settings/collections.ts";
 import type { Members } from "../../../contract/settings/entry-kind.ts";
 import { StartError } from "../../../platform/config/errors.ts";
@@ -12,6 +12,7 @@ import type { Installation } from "./installation.ts";
 import { chooseNames, pathOf, stemOf } from "./names.ts";
 import type { Note, Unreadable } from "./notes.ts";
 import { aggregateNames, collectionsRoot, generalNotes, type PywbCollection, ROOT } from "./settings.ts";
+import type { UnlistedCaptures } from "./unlisted-captures.ts";
 
 type Access = CollectionConfig["access"];
 
@@ -147,11 +148,12 @@ function viewsOf(found: Found, users: readonly string[]): readonly View[] {
 function planned(view: View, name: string, config: Members, options: PlanOptions): PlannedCollection {
   const { found, user } = view;
   const { collection, files, rules } = found;
-  const result = "unreadable" in rules ? rules : translateAccess({ ...collection, files: rules }, user);
+  const access = "unreadable" in rules ? rules : translateAccess({ ...collection, files: rules }, user);
+  const result = "unreadable" in access ? access : withUnlisted(access, files.unlisted, collection.name);
   const { visibilityRules, embargoDays, isSilent, notes } = "unreadable" in result ? CLOSED : result;
   const closedBecause = [
     ...("unreadable" in result ? [result.unreadable] : []),
-    ...(user === undefined ? unindexedNotes(found.unindexed, options.hasAllFiles) : []),
+    ...(user === undefined ? indexNotes(found, options) : []),
   ];
   const isPrivate = closedBecause.length > 0 || user !== undefined;
   const level = isPrivate ? { access: "Private" as const, notes: [] } : accessOf(name, options);
@@ -168,6 +170,34 @@ function planned(view: View, name: string, config: Members, options: PlanOptions
     closedBecause,
     notes: [...(user === undefined ? found.notes : []), ...notes, ...level.notes],
   };
+}
+
+const indexNotes = ({ unindexed, files }: Found, { hasAllFiles }: PlanOptions) => [
+  ...unindexedNotes(unindexed, hasAllFiles),
+  ...(hasAllFiles ? [] : uncomparedNotes(files)),
+];
+
+function withUnlisted(
+  access: TranslatedAccess,
+  { rules }: UnlistedCaptures,
+  where: string,
+): TranslatedAccess | Unreadable {
+  if (rules.length === 0) return access;
+  const visibilityRules = [...access.visibilityRules, ...rules];
+  if (visibilityRules.length > RULE_LIMITS.rules || rulesProblem(visibilityRules) !== undefined) {
+    const text = `its indexes lack captures that rules cannot hide, such as of ${rules[0]?.split(" ")[1]}; index its files again, and hide pages with pywb's access rules`;
+    return { unreadable: { where, text } };
+  }
+  const text = `its indexes lack captures that its files have, so further rules hide them (${rules.length})`;
+  return { ...access, visibilityRules, isSilent: true, notes: [...access.notes, { where, text }] };
+}
+
+function uncomparedNotes({ urls, unlisted }: CollectionFiles): readonly Note[] {
+  const [first, ...others] = [...unlisted.unread, ...urls];
+  if (first === undefined) return [];
+  const text =
+    "not read by the import, so it may have pages that were removed from the index; publish it with --all-files";
+  return [{ where: others.length === 0 ? first : `${first} and ${others.length} more`, text }];
 }
 
 /** An import widens the access of an existing collection only if it is told to. */

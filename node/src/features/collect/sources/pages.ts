@@ -20,6 +20,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
 import type { TypedValues } from "../../../web/ui/typed-values.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
@@ -123,7 +124,7 @@ export function sourcePage(form: SourceForm, language: Language): string {
   const title = isNew ? t.newSource(t.types[type]) : t.editSource(values["name"] ?? "");
   const name = isNew
     ? html`<input type="hidden" name="new" value="true">${inputField({ name: "name", label: common.name, hint: common.nameHint, attributes: NAME_ATTRIBUTES }, values)}`
-    : html`<input type="hidden" name="name" value="${values["name"]}">`;
+    : html`<input type="hidden" name="name" value="${values["name"]}">${openedField(values)}`;
   const main = html`<h1>${title}</h1>${notSavedNotice(form.refusal, language)}
 <form class="fields" method="post" action="/source?type=${type}">${formTokenField(form.formToken)}${name}
 ${locationFields(form, language)}

@@ -5,6 +5,7 @@ import Type from "typebox";
 import { allowanceOf } from "../../../contract/settings/allowances.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../../web/requests/entry-forms.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -71,6 +72,8 @@ export const sourcePageRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
   app.post("/source", formRoute(ADMINISTRATION, { querystring, body: TypedFields }), async (request, reply) => {
     const { body: values, query } = request;
     const isNew = "new" in values;
+    if (!isNew)
+      keepOthersChanges(values, valuesOf(knownEntry(settings, "sources", values["name"] ?? "").value, allowance()));
     const refusal = await refusalOf(request, () => {
       const source = sourceOf(query.type, values);
       (isNew ? checkNewEntry : knownEntry)(settings, "sources", source.name);

@@ -34,7 +34,7 @@ function ownView(trial: Trial, site?: SiteRecord): TrialView {
     pages: run?.pages ?? 0,
     ...(run && { ...findingOf(run), run: withoutMeasures(run) }),
     ...(hasCapture && { start: { url, timestamp: timestampOf(new Date(run.begunMs)) } }),
-    ...(isUndecided(trial) && { expiresMs: trialExpiryMs(trial) }),
+    ...(isUndecided(trial) && trial.isHeld !== true && { expiresMs: trialExpiryMs(trial) }),
   };
 }
 

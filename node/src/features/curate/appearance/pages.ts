@@ -20,6 +20,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { LANGUAGE_ATTRIBUTES, LANGUAGE_NAMES, type Language, tagOf } from "../../../web/ui/language.ts";
 import { LAYOUT_TEXTS, pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { ROBOTS_PATH } from "../../../web/ui/paths.ts";
 
 export const TEXTS = catalog("appearance");
@@ -43,6 +44,8 @@ export interface AppearancePage {
   readonly languages: readonly Language[];
   readonly translated: readonly TranslatedTexts[];
   readonly rows: readonly AppearanceRow[];
+  /** The saved values of the fields. */
+  readonly stored: Readonly<Record<string, string | undefined>>;
   readonly logo: Logo | undefined;
   readonly formToken: string;
   readonly isSaved: boolean;
@@ -67,7 +70,7 @@ export function appearancePage(page: AppearancePage, language: Language): string
     linkField(control(field, field === "contactUrl" ? t.hints.contact : undefined)),
   );
   const main = html`<h1>${t.card.title}</h1>${notice(page, language)}
-<form class="appearance" method="post" action="${APPEARANCE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}
+<form class="appearance" method="post" action="${APPEARANCE_PATH}" enctype="multipart/form-data">${formTokenField(page.formToken)}${openedField(page.stored)}
 ${section("texts", t.sections.texts, [
   input(control("name", t.hints.name), NAME_ATTRIBUTES),
   paragraphs(control("introduction", t.hints.introduction)),

@@ -11,6 +11,7 @@ import type { TranslationSetting } from "../../../contract/settings/translations
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { addMultipartForms } from "../../../web/requests/multipart-forms.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -38,6 +39,16 @@ export const appearancePageRoutes = onPrimary<FeatureNeeds>(async (app, options)
   const { appearance } = options;
   const translatedIn = (body: unknown) =>
     options.settings.entries("translations").map((entry) => typedTexts(entry, membersOf(body)));
+  const storedValues = () => {
+    const own = appearance.rows().filter(({ field, owner }) => owner === "user" && field !== "logo");
+    const texts = translatedIn({}).flatMap((one) =>
+      (["name", "introduction"] as const).map((field) => [`${field}.${one.language}`, one[field]] as const),
+    );
+    return Object.fromEntries([
+      ...own.map(({ field, value }) => [field, value || TYPED_DEFAULTS[field]] as const),
+      ...texts,
+    ]);
+  };
   const show = (reply: FastifyReply, result: Pick<AppearancePage, "isSaved" | "refused">) => {
     const { request } = reply;
     const rows = appearance.rows().map((row) => ({ ...row, owner: shownOwner(row.owner, options.owner) }));
@@ -46,7 +57,7 @@ export const appearancePageRoutes = onPrimary<FeatureNeeds>(async (app, options)
       owner: shownOwner(one.owner, options.owner),
     }));
     const { logo, languages } = appearanceOf(request);
-    const page = { ...result, rows, logo, languages, translated, formToken: request.formToken };
+    const page = { ...result, rows, stored: storedValues(), logo, languages, translated, formToken: request.formToken };
     return sendPage(reply, (language) => appearancePage(page, language));
   };
 
@@ -61,6 +72,7 @@ export const appearancePageRoutes = onPrimary<FeatureNeeds>(async (app, options)
   // The role is checked before the body is read into memory.
   const form = { ...formRoute({ ...ADMINISTRATION, isCheckedFirst: true }), bodyLimit: FORM_BYTES };
   app.post(APPEARANCE_PATH, form, async (request, reply) => {
+    keepOthersChanges(request.body, storedValues());
     const typed = await typedIn(membersOf(request.body));
     try {
       const changed = translatedIn(request.body).filter(({ isChanged }) => isChanged);

@@ -2,8 +2,7 @@
 import type { Opening } from "../../../archive/services/withdrawal-service.ts";
 import { areAsStrict, areClosed } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../../contract/settings/collections.ts";
-import type { EffectNote, Shown } from "../../../model/collections/effects.ts";
-import { doubtfulMinutes } from "../../../model/collections/short-ages.ts";
+import type { Shown } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import type { ContentNeeds } from "../takedowns/content-effects.ts";
 import { readersAfter } from "./audiences.ts";
@@ -39,12 +38,4 @@ function hidesLess(before: CollectionConfig, after: CollectionConfig): boolean {
   const layersOf = (one: CollectionConfig) =>
     (one.mirror?.layers ?? [one]).map((layer) => ({ ...layer, access: "Public" as const }));
   return layersOf(before).some((former) => !layersOf(after).some((layer) => areAsStrict(layer, former)));
-}
-
-type Ages = Parameters<typeof doubtfulMinutes>[0];
-
-export function minutesNotes(before: Ages, after: Ages): EffectNote[] {
-  const minutes = doubtfulMinutes(after);
-  if (minutes === undefined || minutes === doubtfulMinutes(before)) return [];
-  return [{ code: "age-in-minutes", subject: String(minutes) }];
 }

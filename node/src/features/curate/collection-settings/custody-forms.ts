@@ -1,12 +1,13 @@
 /** The section of a collection's settings that says who keeps it, and how many copies it should have. Pure. */
 
-import { hash } from "node:crypto";
-import { type Custody, custodyOf } from "../../../contract/collections/custody.ts";
+import type { Custody } from "../../../contract/collections/custody.ts";
 import { groupCopiesOf } from "../../../contract/settings/collections.ts";
-import { COPY_FIELDS, type CustodyFields, custodyText } from "../../../model/input/custody-fields.ts";
+import { COPY_FIELDS, type CustodyFields } from "../../../model/input/custody-fields.ts";
 import type { Texts as AllTexts } from "../../../web/ui/catalog.ts";
 import { formTokenField } from "../../../web/ui/elements.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
+import type { FieldValues } from "../../../web/ui/opened-form.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 
 export const CUSTODY_PATH = "/collection/custody";
@@ -23,9 +24,17 @@ export interface CustodySection {
 
 type Texts = AllTexts["collectionSettings"]["custody"];
 
-/** A form that was opened before someone else removed a custodian must not add it again. */
-export const custodyFingerprint = (custody: Custody): string =>
-  hash("sha256", custodyText(custodyOf(custody)), "base64url");
+/** The values of the form's fields. */
+export function custodyValues({ group, custodians = [], holders, copies = {} }: Custody): FieldValues {
+  const ticked = [...custodians.map((id) => `custodian-${id}`), ...(holders ?? []).map((id) => `holder-${id}`)];
+  const numbers = { ...copies, copies: groupCopiesOf(copies).targetCopies };
+  return {
+    group,
+    limited: holders !== undefined,
+    ...numbers,
+    ...Object.fromEntries(ticked.map((name) => [name, true])),
+  };
+}
 
 /** The number of copies replaces the advanced numbers if the user has changed it. */
 export function custodyFieldsIn(form: Readonly<Record<string, string>>, stored: Custody): CustodyFields {
@@ -71,7 +80,7 @@ ${numbers}<p class="hint" id="copies-hint">${t.copiesHint}</p>`;
   const ordinary = groupFields(section, t);
   const hasAdvanced = (typed ?? stored.custodians ?? stored.holders ?? stored.copies?.targetCopies) !== undefined;
   return html`<form class="fields" method="post" action="${CUSTODY_PATH}${REVIEW}">${formTokenField(formToken)}
-<input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${custodyFingerprint(stored)}">
+<input type="hidden" name="name" value="${name}">${openedField(custodyValues(stored))}
 ${ordinary === undefined ? advanced : html`${ordinary}<details${hasAdvanced ? html` open` : undefined}><summary>${t.advanced}</summary><div class="fields">${advanced}</div></details>`}
 <button>${t.save}</button></form>`;
 }

@@ -4,6 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { withCustodyFields } from "../../../model/input/custody-fields.ts";
 import { adminIn } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute } from "../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { callsOf } from "../../calls.ts";
@@ -11,7 +12,7 @@ import { onPrimary } from "../../member-routes.ts";
 import { hasEffects } from "../change-previews/effect-items.ts";
 import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
-import { CUSTODY_PATH, custodyFieldsIn, custodyFingerprint } from "./custody-forms.ts";
+import { CUSTODY_PATH, custodyFieldsIn, custodyValues } from "./custody-forms.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { COLLECTION_OPERATIONS } from "./operations.ts";
 import { collectionSettingsPath } from "./pages.ts";
@@ -21,7 +22,10 @@ import { custodianTest } from "./trusted-peers.ts";
 const { call, previewCall } = callsOf(COLLECTION_OPERATIONS);
 
 /** The names of the checkboxes contain node ids. */
-const Form = Type.Object({ name: CollectionName }, { additionalProperties: Type.String({ maxLength: 200 }) });
+const Form = Type.Object(
+  { name: CollectionName, opened: Type.Optional(Type.String()) },
+  { additionalProperties: Type.String({ maxLength: 200 }) },
+);
 
 export const custodyRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   for (const path of [CUSTODY_PATH, `${CUSTODY_PATH}${REVIEW}`]) {
@@ -44,9 +48,8 @@ async function submit(
   const entry = collectionList.namedCustody(access.manageable(callerOf(request), name));
   if (collectionList.isDeclared(name))
     return sendSettings(reply.code(400), options, { name, error: { kind: "declared" } });
-  if (form["opened"] !== undefined && form["opened"] !== custodyFingerprint(entry)) {
-    return sendSettings(reply.code(409), options, { name, error: { kind: "custody-changed" } });
-  }
+  // Without a group, the form lacks the ordinary number of copies.
+  keepOthersChanges(form, { ...custodyValues(entry), ...(form["copies"] === undefined && { copies: undefined }) });
   const typedCustody = custodyFieldsIn(form, entry);
   const custody = withCustodyFields(entry, typedCustody, custodianTest(options), options.settings.list("groups"));
   if (typeof custody === "string") {

@@ -5,7 +5,7 @@ import { type CollectionConfig, groupCopiesOf } from "../../../contract/settings
 import type { EffectNote } from "../../../model/collections/effects.ts";
 import type { Previewed } from "../../../operations/operation.ts";
 import type { Services } from "../../services.ts";
-import { minutesNotes, shownEffects } from "../change-previews/shown-effects.ts";
+import { shownEffects } from "../change-previews/shown-effects.ts";
 import { atHolders, type ContentNeeds, combined, erasedNote } from "../takedowns/content-effects.ts";
 import type { FeatureNeeds } from "./needs.ts";
 
@@ -26,7 +26,6 @@ export async function changeEffects(
   return combined([
     await openingEffects(needs, before, overrides.adjusted(needs.inheritedRules.restricting(written)), signal),
     await restrictionEffects(needs, before, overrides.withPlacement(written), signal),
-    { notes: minutesNotes(before, written), canUndo: true },
   ]);
 }
 
@@ -38,7 +37,7 @@ export async function creationEffects(
 ): Promise<Previewed> {
   const effects = await shownEffects(needs, { before: undefined, after }, signal);
   const hasCaptures = effects.shown?.some(({ captures, isCut }) => captures > 0 || isCut);
-  return combined([...(hasCaptures ? [effects] : []), { notes: minutesNotes({}, after), canUndo: true }]);
+  return hasCaptures ? effects : { canUndo: true };
 }
 
 /** What readers and custodians get that they lack now. */

@@ -1,29 +1,14 @@
 /** The fields of the collection settings form, and which of them a user has changed. Pure. */
 
-import { hash } from "node:crypto";
 import { type CollectionCosts, costsOf } from "../../../contract/collections/collection-costs.ts";
 import type { CollectionRules } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
 import { parseQuota, sizeText, spelledSize } from "../../../contract/input/size-input.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 
-const NAMES = [
-  "title",
-  "text",
-  "language",
-  "contact",
-  "silent",
-  "access",
-  "embargo",
-  "exclude",
-  "networks",
-  "rules",
-  "licence",
-  "fullText",
-  "featured",
-  "quota",
-] as const;
-type Name = (typeof NAMES)[number];
+type Name =
+  | ("title" | "text" | "language" | "contact" | "licence" | "silent" | "featured")
+  | ("access" | "embargo" | "exclude" | "networks" | "rules" | "fullText" | "quota");
 type Fields = { readonly [N in Name]?: string | number | undefined };
 
 /** A size, or nothing. The browser checks it before the form is sent. */
@@ -54,24 +39,15 @@ export function fieldsOf({ description, rules }: CollectionSettings): Readonly<R
   };
 }
 
-/** For a hidden field that records the values with which the form was opened. */
-export function fingerprintOf(fields: Fields): string {
-  return NAMES.map((name) => hash("sha256", textOf(fields[name]), "base64url").slice(0, 12)).join(" ");
-}
-
 /**
- * Applies the fields that the user changed to the current settings. The others are left alone: a form that was opened
- * before someone else made the collection private must not make it public again.
+ * Applies the fields that differ from the current settings, so that a value which the form shows rounded stays exact.
  *
  * @param sent - an absent field is not part of the form
- * @param opened - `fingerprintOf` the form when it was opened; absent: all sent fields apply
  */
-export function withChanges(current: CollectionSettings, sent: Fields, opened: string | undefined): CollectionSettings {
-  const [before, after] = [opened?.split(" "), fingerprintOf(sent).split(" ")];
-  const changed = (name: Name): string | undefined => {
-    const at = NAMES.indexOf(name);
-    return sent[name] === undefined || before?.[at] === after[at] ? undefined : textOf(sent[name]);
-  };
+export function withChanges(current: CollectionSettings, sent: Fields): CollectionSettings {
+  const shown = fieldsOf(current);
+  const changed = (name: Name): string | undefined =>
+    sent[name] === undefined || textOf(sent[name]) === textOf(shown[name]) ? undefined : textOf(sent[name]);
   const list = (name: Name, separator: RegExp) =>
     changed(name)
       ?.split(separator)

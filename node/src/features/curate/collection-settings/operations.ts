@@ -4,6 +4,7 @@ import Type from "typebox";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
 import { CollectionRulesSchema } from "../../../contract/collections/collection-rules.ts";
 import { CollectionDescriptionSchema } from "../../../contract/collections/collection-settings.ts";
+import { withoutMetadata } from "../../../contract/collections/image-metadata.ts";
 import { checkImage, IMAGE_LIMITS } from "../../../contract/collections/raster-image.ts";
 import { type CollectionConfig, publicNameOf } from "../../../contract/settings/collections.ts";
 import { pageNameWarning } from "../../../model/collections/page-names.ts";
@@ -317,7 +318,11 @@ export const COLLECTION_OPERATIONS = {
       const bytes = Buffer.from(image, "base64");
       const checked = checkImage(bytes);
       if ("problem" in checked) throw new OperationError("BAD_PARAMETERS", { field: "/image", problem: IMAGE_RULE });
-      await collectionList.images.save(name, { type: checked.type, bytes }, author);
+      await collectionList.images.save(
+        name,
+        { type: checked.type, bytes: withoutMetadata(checked.type, bytes) },
+        author,
+      );
     },
     audit: ({ name }) => ({ action: "change-collection", collection: name, subject: `image of ${name}` }),
     http: `PUT ${PATH}/image`,

@@ -15,6 +15,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { COLLECTION_IMAGE_PATH, collectionImagePath, viewLink } from "../../../web/ui/paths.ts";
 import { importPath } from "../../collect/sites/table/paths.ts";
 import { type HolderEffects, holderEffects, holdersLink } from "../../federate/holders/pages.ts";
@@ -62,8 +63,8 @@ export interface CollectionSettingsPage {
   readonly isClosedByEmbargo?: boolean;
   readonly error?: SettingsError;
   readonly saved?: "settings" | "image" | undefined;
-  /** `fingerprintOf` the fields before the user changed any. */
-  readonly opened: string;
+  /** The fields before the user changed any. */
+  readonly stored: Readonly<Record<string, string>>;
   readonly formToken: string;
 }
 
@@ -96,7 +97,7 @@ export function collectionSettingsPage(page: CollectionSettingsPage, language: L
   const access = owner === undefined && isManageable ? rulesFields(page, language) : readOnlyRules(page, language);
   const sections = isNew
     ? html`<div class="fields">${access}</div>`
-    : html`<input type="hidden" name="name" value="${name}"><input type="hidden" name="opened" value="${page.opened}">
+    : html`<input type="hidden" name="name" value="${name}">${openedField(page.stored)}
 ${descriptionFields(page, language)}
 <section aria-labelledby="rules"><h2 id="rules">${t.access.heading}</h2><div class="fields">${access}</div></section>`;
   const isUnsaved =

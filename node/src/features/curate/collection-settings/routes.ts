@@ -18,6 +18,7 @@ import { addressProblem } from "../../../model/takedowns/address-in-time.ts";
 import { needsCustody } from "../../../protocol/collection-record.ts";
 import { ADMINISTRATION, contributorIn } from "../../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../../web/requests/enforce-roles.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
@@ -31,7 +32,7 @@ import { REVIEW } from "../change-previews/pages.ts";
 import { sendReview } from "../change-previews/send-review.ts";
 import { OPEN } from "./change-collection.ts";
 import type { CustodySection } from "./custody-forms.ts";
-import { type CollectionSettings, fieldsOf, fingerprintOf, QUOTA_PATTERN, withChanges } from "./forms.ts";
+import { type CollectionSettings, fieldsOf, QUOTA_PATTERN, withChanges } from "./forms.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { COLLECTION_OPERATIONS, namesOf } from "./operations.ts";
 import {
@@ -61,7 +62,7 @@ const Form = Type.Object({
   name: Type.String({ maxLength: 200 }),
   /** Set by the form for a new collection, which must not change an existing one. */
   new: Type.Boolean({ default: false }),
-  opened: Type.Optional(Type.String({ maxLength: 200 })),
+  opened: Type.Optional(Type.String({ maxLength: 1_000 })),
   title,
   text,
   language,
@@ -144,7 +145,13 @@ async function submit(reply: FastifyReply, options: FeatureNeeds, form: Static<t
     description: collectionList.descriptionOf(name),
     rules: isNew ? OPEN : collectionList.asWritten(access.writable(caller, name)),
   };
-  const next = withChanges(current, { ...form, ...checkboxesOf(form, access, caller) }, form.opened);
+  // The form has only the fields that its user may change.
+  const offered = { ...form, ...checkboxesOf(form, access, caller) } as Readonly<Record<string, unknown>>;
+  keepOthersChanges(
+    form,
+    Object.fromEntries(Object.entries(fieldsOf(current)).filter(([field]) => offered[field] !== undefined)),
+  );
+  const next = withChanges(current, { ...form, ...checkboxesOf(form, access, caller) });
   const view = { name, isNew, ...next };
   const conflict = isNew ? await services.nameConflictOf(name, next.rules, requestSignal(reply.request)) : undefined;
   const ofName = conflict && { kind: conflict, value: name };
@@ -310,7 +317,7 @@ export function sendSettings(
   const page: CollectionSettingsPage = {
     isNew,
     ...stored,
-    opened: fingerprintOf(fieldsOf(stored)),
+    stored: fieldsOf(stored),
     names: isNew ? {} : namesOf(access.writable(caller, name)),
     inherited: hasRole(caller, "administrator") ? options.services.inheritedRules.of(name)?.rules : undefined,
     asDeclared: collectionList.descriptionAsDeclared(name),

@@ -235,9 +235,7 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
     });
     const found = { files: otherFiles, isCut: areOtherFilesCut };
     if (isFromMember(request, options)) await options.withdrawals.reportOtherFiles(hash, found);
-    if (stillIn.length > 0) reply.header("archive-still-in", stillIn.join(", "));
-    const others = namesOf(found);
-    if (others.length > 0) reply.header("archive-other-files", others.join(", "));
+    reply.headers({ ...listHeader("archive-still-in", stillIn), ...listHeader("archive-other-files", namesOf(found)) });
     reply.headers({ ...revisitsHeader(withdrawn), ...removalHeaders(request) });
     if (withdrawn.remainsAt !== undefined) reply.header("archive-remains-at", withdrawn.remainsAt);
     if (withdrawn.isTextOut) return reply.code(204).send(null);
@@ -245,6 +243,9 @@ const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
     return reply.code(202).send({ hash, withdrawnAt: withdrawn.withdrawnAt, detail });
   });
 });
+
+const listHeader = (name: string, values: readonly string[]): Record<string, string> =>
+  values.length === 0 ? {} : { [name]: values.join(", ") };
 
 function revisitsHeader({ revisits = 0, areRevisitsCut = false }): Record<string, string> {
   if (revisits === 0 && !areRevisitsCut) return {};

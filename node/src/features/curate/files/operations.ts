@@ -86,7 +86,8 @@ export const FILE_OPERATIONS = {
   }),
   withdraw: operationsWith<FileWithdrawalNeeds, FeatureNeeds>()({
     summary: "Withdraw a file from a collection",
-    description: "It needs `trash` or `erase`. Only `erase` is a takedown: it deletes the bytes, unless another collection holds the file.",
+    description:
+      "It needs `trash` or `erase`. Only `erase` is a takedown: it deletes the bytes, unless another collection holds the file.",
     input: Type.Object({
       collection: CollectionName,
       hash: Hash,

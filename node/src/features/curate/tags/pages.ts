@@ -6,6 +6,7 @@ import { errorNotice, formTokenField, successNotice, urlText } from "../../../we
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { searchPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
 import { TAG_LIMITS } from "./limits.ts";
@@ -26,6 +27,7 @@ export function tagSearchPath(collection: string, tag: string): string {
 export interface EditTagsPage {
   readonly collection: string;
   readonly subject: TagSubject;
+  readonly stored: readonly string[];
   readonly tags: readonly string[];
   /** Result of the last submission. */
   readonly outcome: "saved" | "over-limit" | undefined;
@@ -33,7 +35,7 @@ export interface EditTagsPage {
 }
 
 export function editTagsPage(
-  { collection, subject, tags, outcome, formToken }: EditTagsPage,
+  { collection, subject, stored, tags, outcome, formToken }: EditTagsPage,
   language: Language,
 ): string {
   const t = TEXTS[language];
@@ -41,7 +43,7 @@ export function editTagsPage(
   const main = html`<h1>${t.heading(urlText(value))}</h1>
 ${outcome === "over-limit" ? errorNotice(t.overLimit(TAG_LIMITS.tags, TAG_LIMITS.characters)) : undefined}${outcome === "saved" ? successNotice(t.saved) : undefined}
 <form class="fields" method="post" action="${TAGS_PATH}">${formTokenField(formToken)}
-<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="${name}" value="${value}">
+<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="${name}" value="${value}">${openedField({ tags: stored.join("\n") })}
 <label for="tags">${t.label}</label>
 <textarea id="tags" name="tags" rows="6" aria-describedby="tags-hint">${tags.join("\n")}</textarea>
 <p class="hint" id="tags-hint">${t.hint}</p>

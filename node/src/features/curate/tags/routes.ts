@@ -5,6 +5,7 @@ import type { Tagged } from "../../../archive/edits/tags.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { contributorIn, PUBLIC } from "../../../web/requests/declarations.ts";
 import { redirectToLogin } from "../../../web/requests/enforce-roles.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
@@ -60,7 +61,7 @@ export const tagPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, opti
     const own = tags.of(collection, subject);
     const outcome = request.query.saved === undefined ? undefined : "saved";
     return sendPage(reply, (language) =>
-      editTagsPage({ collection, subject, tags: own, outcome, formToken }, language),
+      editTagsPage({ collection, subject, stored: own, tags: own, outcome, formToken }, language),
     );
   });
 };
@@ -70,10 +71,13 @@ export const tagFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     const { collection } = request.body;
     const subject = subjectOf(request.body);
     if (subject === undefined) throw new HttpProblem("bad-query", "specify either url or file");
+    options.access.writable(options.callerOf(request), collection);
+    const stored = options.services.tags.of(collection, subject);
+    keepOthersChanges(request.body, { tags: stored.join("\n") });
     const written = distinctTags(request.body.tags.split("\n"));
     if (written.length > TAG_LIMITS.tags || written.some((tag) => tag.length > TAG_LIMITS.characters)) {
       const { formToken } = request;
-      const page = { collection, subject, tags: written, outcome: "over-limit", formToken } as const;
+      const page = { collection, subject, stored, tags: written, outcome: "over-limit", formToken } as const;
       return sendPage(reply.code(400), (language) => editTagsPage(page, language));
     }
     await call(options, request, "tag-save", { collection, ...subject, tags: written });

@@ -31,6 +31,7 @@ interface CopyReportingParts extends RemovalParts {
   readonly sync: Pick<Sync, "transfers" | "fetchReported" | "keeping">;
   readonly identity: Pick<NodeIdentity, "keys">;
   readonly config: { readonly dataDir: string };
+  readonly isPublic: (collection: string) => boolean;
   readonly registry: Registry;
   readonly logger: Logger;
 }
@@ -81,6 +82,7 @@ export function createCopyReporting(parts: CopyReportingParts) {
   createCopyMetrics(
     registry,
     sharedReading(() => shown(copyMap.summaries())),
+    parts.isPublic,
   );
   const alerts = new CopyAlerts({
     summaries: service.summaries,

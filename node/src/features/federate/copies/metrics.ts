@@ -1,21 +1,29 @@
 /** Metrics about the copies of the collections that this archive owns. */
+
 import { Gauge, type Registry } from "prom-client";
+import { setByCollection } from "../../../archive/collections/metrics.ts";
 import type { CopySummary } from "../../../contract/reports/copy-map.ts";
 
-/** A value that is unknown has no sample. */
-export function createCopyMetrics(registry: Registry, summaries: () => readonly CopySummary[]): void {
-  const gauge = (name: string, help: string, read: (summary: CopySummary) => number | undefined) =>
+/** A value that is unknown has no sample. Collections that are not public share one, which has their worst value. */
+export function createCopyMetrics(
+  registry: Registry,
+  summaries: () => readonly CopySummary[],
+  isPublic: (collection: string) => boolean,
+): void {
+  const gauge = (name: string, help: string, read: (summary: CopySummary) => number | undefined, worst = Math.max) =>
     new Gauge({
       name: `archivestream_node_collection_${name}`,
       help,
       labelNames: ["collection"],
       registers: [registry],
       collect() {
-        this.reset();
-        for (const summary of summaries()) {
-          const value = summary.isMirror || summary.minCopies === undefined ? undefined : read(summary);
-          if (value !== undefined) this.set({ collection: summary.collection }, value);
-        }
+        const own = summaries().filter(({ isMirror, minCopies }) => !isMirror && minCopies !== undefined);
+        const samples = own.map((one) => ({
+          name: one.collection,
+          isPublic: isPublic(one.collection),
+          value: read(one),
+        }));
+        setByCollection(this, samples, worst);
       },
     });
   gauge(
@@ -27,6 +35,7 @@ export function createCopyMetrics(registry: Registry, summaries: () => readonly 
     "copies_min",
     "Verified copies that every file has, for each own collection with a minimum number of copies",
     ({ fewestCopies }) => fewestCopies,
+    Math.min,
   );
   gauge("files_at_risk", "Files with fewer verified copies than the minimum", ({ filesAtRisk, isUnconfirmed }) =>
     isUnconfirmed && filesAtRisk === 0 ? undefined : filesAtRisk,

@@ -14,6 +14,8 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { onceField } from "../../../web/ui/once-field.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import type { CollectionOwner } from "../../curate/collection-settings/pages.ts";
@@ -210,7 +212,7 @@ function inviteSection(page: GroupPage, coordinator: GroupMember | undefined, la
   if (coordinator === undefined) return undefined;
   const inputs = html`<div>${textField({ name: "note", label: t.note })}</div><button>${t.submit}</button>`;
   const content = coordinator.isSelf
-    ? html`${form(`${GROUP_PATH}/invite`, page, { name: page.group.name }, inputs, "inline-fields")}<p class="hint">${t.noteHint} <a href="/invitations">${t.open}</a></p>`
+    ? html`${form(`${GROUP_PATH}/invite`, page, { name: page.group.name }, [onceField(), inputs], "inline-fields")}<p class="hint">${t.noteHint} <a href="/invitations">${t.open}</a></p>`
     : html`<p>${t.ask(named(coordinator.name))}</p>`;
   return html`<section><h2>${t.heading}</h2>${content}</section>`;
 }
@@ -231,7 +233,7 @@ function settingsSection(page: GroupPage, language: Language): Html {
   const typed = page.typed?.["space"] === undefined ? undefined : page.typed;
   const fields = typed ?? fieldsOf(settings, graceSeconds);
   const grace = members[0]?.isCoordinator === true ? graceInput(fields, language) : undefined;
-  const inputs = html`${spaceInput(fields, language)}${choiceInputs(fields, language, grace)}<button>${t.save}</button>`;
+  const inputs = html`${openedField(fields)}${spaceInput(fields, language)}${choiceInputs(fields, language, grace)}<button>${t.save}</button>`;
   const newOwners = possibleOwners(members);
   const choices = [
     ...Object.entries(leave.choices),

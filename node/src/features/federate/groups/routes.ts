@@ -12,6 +12,7 @@ import { OperationError } from "../../../operations/errors.ts";
 import type { AnyOperation } from "../../../operations/operation.ts";
 import { previewOf } from "../../../operations/preview.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { perform } from "../../../web/requests/perform.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
@@ -22,7 +23,7 @@ import { sendReview } from "../../curate/change-previews/send-review.ts";
 import { COLLECTION_OPERATIONS } from "../../curate/collection-settings/operations.ts";
 import { onPrimary } from "../../member-routes.ts";
 import { GROUP_ACTIONS, type GroupAction } from "./action-forms.ts";
-import { APPROVE_PREFIX, type Fields, type FormState, type Refusal, sentChoices } from "./forms.ts";
+import { APPROVE_PREFIX, type Fields, type FormState, fieldsOf, type Refusal, sentChoices } from "./forms.ts";
 import { adoptionOffer, type GroupPage, groupPage } from "./group-page.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { GROUP_OPERATIONS } from "./operations.ts";
@@ -135,7 +136,10 @@ export const groupRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
 
   app.post(`${GROUP_PATH}/settings`, route, ({ body: typed }, reply) =>
     onGroup(reply, typed, async (name) => {
-      const choices = sentChoices(typed, settings.get("groups", name)?.value.space);
+      const { graceSeconds } = await perform(options, reply.request, GROUP_OPERATIONS["group-show"], { name });
+      const stored = settings.get("groups", name)?.value;
+      if (stored !== undefined) keepOthersChanges(typed, fieldsOf(stored, graceSeconds));
+      const choices = sentChoices(typed, stored?.space);
       if (!("space" in choices)) return sendGroup(reply.code(400), name, { refusal: choices, typed });
       await perform(options, reply.request, GROUP_OPERATIONS["group-set"], { name, site: "", ...choices });
       return reply.redirect(groupPath(name), 303);

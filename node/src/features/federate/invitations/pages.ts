@@ -14,6 +14,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { onceField } from "../../../web/ui/once-field.ts";
 import { naming, shownName } from "../../../web/ui/slots.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { live } from "../peers/pages.ts";
@@ -78,7 +79,7 @@ function inviteForm({ formToken, typed = {}, shared, offerable }: InvitationsPag
   const custody = offerable.some(({ dark }) => dark) ? html`<p class="hint">${t.custody}</p>` : undefined;
   const offers = html`<fieldset class="choices"><legend>${t.offers}</legend>${boxes}${custody}</fieldset>`;
   return html`<section><h2>${t.heading}</h2><p>${t.grants} ${collectionNames(shared.map(shownName), 0, language)}</p>
-<form class="fields" method="post" action="/invitations">${formTokenField(formToken)}
+<form class="fields" method="post" action="/invitations">${formTokenField(formToken)}${onceField()}
 ${textField({ name: "name", label: name.label, hint: name.hint, value: typed.name })}
 ${selectField({ name: "expires", label: t.validFor }, Object.entries(t.lifetimes), { expires: typed.expires ?? "7d" })}
 ${boxes.length === 0 ? undefined : offers}<button>${t.submit}</button></form></section>`;

@@ -7,7 +7,7 @@ import { localRulesOf, type MirrorSetting } from "../../../contract/settings/mir
 import { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
 import type { PartnerEffect } from "../../../model/collections/effects.ts";
 import type { Call, Previewed, Removal } from "../../../operations/operation.ts";
-import { minutesNotes, shownEffects } from "../../curate/change-previews/shown-effects.ts";
+import { shownEffects } from "../../curate/change-previews/shown-effects.ts";
 import { combined, erasedNote } from "../../curate/takedowns/content-effects.ts";
 import type { Services } from "../../services.ts";
 
@@ -27,7 +27,6 @@ export async function changeEffects(needs: MirrorEffectNeeds, setting: MirrorSet
   const opening = accepted.find((change) => change.kind === "opening");
   const all = await Promise.all(others.map(({ id }) => consentEffects(needs, { name, id }, call)));
   all.push(await openingEffects(needs, name, { setting, opening }, call.signal), {
-    notes: minutesNotes(before, after),
     canUndo: true,
   });
   const inForce = needs.settings.get("collections", name)?.value;

@@ -1,15 +1,22 @@
 /** The form of a mirror, and why it was refused. Pure. */
 
 import { spelledSize } from "../../../contract/input/size-input.ts";
+import type { MirrorSetting } from "../../../contract/settings/mirrors.ts";
 import { CONSENT_KINDS } from "../../../contract/settings/mirrors.ts";
 import type { MirrorError } from "../../../federation/mirrors/follow/errors.ts";
-import { MIRROR_FIELDS, type MirrorField, type MirrorFields } from "../../../model/input/mirror-fields.ts";
+import {
+  MIRROR_FIELDS,
+  type MirrorField,
+  type MirrorFields,
+  mirrorFieldsOf,
+} from "../../../model/input/mirror-fields.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { errorNotice } from "../../../web/ui/elements.ts";
 import { advancedFields } from "../../../web/ui/entries.ts";
 import { checkbox, selectField, textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
+import type { FieldValues } from "../../../web/ui/opened-form.ts";
 import { type Refusal, refusalNotice } from "../peers/forms.ts";
 
 export const MIRROR_TEXTS = catalog("mirrors");
@@ -24,6 +31,30 @@ const MULTILINE: readonly MirrorField[] = ["site", "exclude", "rule"];
 export function sentFields(body: Readonly<Record<string, string>>): MirrorFields {
   const consent = CONSENT_KINDS.filter((kind) => body[`${CONSENT_PREFIX}${kind}`] !== undefined).join(",");
   return { ...Object.fromEntries(MIRROR_FIELDS.map((name) => [name, body[name] ?? ""])), consent };
+}
+
+/** The reverse of `sentFields`, as `mirrorInputs` shows them. */
+export function formValuesOf(mirror: MirrorSetting): FieldValues {
+  const {
+    consent = "",
+    quota = "",
+    bandwidth = "",
+    fullText,
+    access,
+    takeOver: _takeOver,
+    ...fields
+  } = mirrorFieldsOf(mirror);
+  const consents = CONSENT_KINDS.map(
+    (kind) => [`${CONSENT_PREFIX}${kind}`, consent.split(",").includes(kind)] as const,
+  );
+  const sizes = { quota: spelledSize(quota), bandwidth: spelledSize(bandwidth) };
+  return {
+    ...fields,
+    ...sizes,
+    access: access || "Public",
+    fullText: fullText || "on",
+    ...Object.fromEntries(consents),
+  };
 }
 
 /**

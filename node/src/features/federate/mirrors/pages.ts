@@ -17,6 +17,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { collectionPath, copiesPath, mirrorPath, peerPath } from "../../../web/ui/paths.ts";
 import { transferProgress } from "../../../web/ui/transfer-progress.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
@@ -30,7 +31,7 @@ import { ownerNote } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
 import { consentDecision } from "./consent-items.ts";
 import { findingOf, type MirrorNames, mayBeOrphaned } from "./finding-items.ts";
-import { MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
+import { formValuesOf, MIRROR_TEXTS, type MirrorRefusal, mirrorInputs, mirrorRefusalNotice } from "./forms.ts";
 import { OFFERS_PATH } from "./offers-page.ts";
 
 interface MirrorView extends MirrorNames {
@@ -212,7 +213,7 @@ function settingsSection(page: MirrorPage, language: Language): Html | undefined
   const fields = typed ?? mirrorFieldsOf(entry.value);
   if (entry.owner === "user") {
     const form = html`${formStart(`/mirror${REVIEW}`, page, typed && html` data-unsaved`)}
-${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}`;
+${openedField(formValuesOf(entry.value))}${mirrorInputs(fields, language, page.status.indexOnly)}${checkbox("suspend", labels.suspend, fields.suspend === "true")}<button>${t.save}</button></form>${unsavedInputGuard(language)}`;
     return folded(t.settings, form, typed !== undefined);
   }
   const { participation, placed } = entry.value;

@@ -5,6 +5,7 @@ import Type from "typebox";
 import type { ListedMirror } from "../../../federation/mirrors/follow/mirrors.ts";
 import { previewOf } from "../../../operations/preview.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { perform } from "../../../web/requests/perform.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
@@ -17,7 +18,7 @@ import { sendOutcome, sendReview } from "../../curate/change-previews/send-revie
 import { onPrimary } from "../../member-routes.ts";
 import { groupPath } from "../groups/paths.ts";
 import { mirrorNames } from "./finding-items.ts";
-import { MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
+import { formValuesOf, MIRROR_TEXTS, type MirrorRefusal, sentFields } from "./forms.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { MirrorForm } from "./offer-routes.ts";
 import { MIRROR_OPERATIONS } from "./operations.ts";
@@ -93,6 +94,7 @@ export const mirrorPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
       const { name = "" } = body;
       const entry = (await list(reply)).find(({ status }) => status.name === name)?.entry;
       if (entry === undefined) return sendMirror(reply, name);
+      keepOthersChanges(body, formValuesOf(entry.value));
       const typed = { ...sentFields(body), takeOver: undefined };
       const change = MIRROR_OPERATIONS["mirror-set"];
       let review: Review | undefined;

@@ -11,6 +11,7 @@ import { checkbox, textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { type FederationState, STATE_TEXTS } from "../../operate/status/archive-state.ts";
 import { peerRowItems } from "../../operate/status/federation-items.ts";
@@ -194,25 +195,33 @@ export function peerPage(page: PeerPage, language: Language): string {
   const main = html`<h1>${name}</h1>${refusalNotice(page.refusal, t.fields, language)}${page.isSaved ? successNotice(t.saved) : undefined}
 ${item && html`<div class="changes">${itemSummary({ ...item, facts, path: undefined })}${itemDetails(item, language)}</div>`}
 ${buttons(nodeId, name, actions, page, language)}
-<form class="fields" method="post" action="/peer">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}">
+<form class="fields" method="post" action="/peer">${formTokenField(formToken)}<input type="hidden" name="nodeId" value="${nodeId}">${openedField(formValuesOf(peer))}
 ${textField({ name: "name", label: t.fields.name, hint: t.hints.name, value: typed?.["name"] ?? peer.name })}
-${entry?.owner === "user" ? advancedFields(connectionFields(entry.value, typed, language), language, typed !== undefined || entry.value.suspend === true) : undefined}<button>${t.actions.save}</button></form>
+${entry?.owner === "user" ? advancedFields(connectionFields(typed ?? formValuesOf(peer), language), language, typed !== undefined || entry.value.suspend === true) : undefined}<button>${t.actions.save}</button></form>
 ${entry === undefined || entry.owner === "user" ? undefined : declaredEntry(entry, state, language)}
 ${checkSection({ nodeId, formToken, check: page.check }, language)}
 <p><a href="/peers">${t.allPeers}</a></p>`;
   return pageOf({ language, title: name, main, query: "" });
 }
 
-function connectionFields(peer: PeerSetting, typed: FormState["typed"], language: Language): Html {
-  const { fields, hints } = PEER_TEXTS[language];
-  const stored = {
-    address: peer.endpoints?.map(shownAddress).join("\n"),
-    region: peer.region,
-    weight: peer.weight?.toString(),
-    suspend: String(peer.suspend),
-    index: String(isIndexPeer(peer.roles)),
+/** The values with which the form of a peer opens. */
+export function formValuesOf({ name, entry }: PeerPage["peer"]): NonNullable<FormState["typed"]> {
+  if (entry?.owner !== "user") return { name };
+  const { endpoints, region, weight, suspend, roles } = entry.value;
+  const address = endpoints?.map(shownAddress).join("\n");
+  const ticked = (is: boolean | undefined) => (is === true ? "true" : undefined);
+  return {
+    name,
+    address,
+    region,
+    weight: weight?.toString(),
+    suspend: ticked(suspend),
+    index: ticked(isIndexPeer(roles)),
   };
-  const values: NonNullable<FormState["typed"]> = typed ?? stored;
+}
+
+function connectionFields(values: NonNullable<FormState["typed"]>, language: Language): Html {
+  const { fields, hints } = PEER_TEXTS[language];
   return html`${textField({ name: "address", label: fields.addresses, value: values["address"], isMultiline: true })}
 ${textField({ name: "region", label: fields.region, hint: hints.region, value: values["region"] })}
 ${textField({ name: "weight", label: fields.weight, hint: hints.weight, value: values["weight"] })}

@@ -7,6 +7,7 @@ import { federationUrl, NO_ADDRESS, typedAddress } from "../../../contract/ident
 import { parseHash } from "../../../contract/input/hash-input.ts";
 import type { PeerFields } from "../../../federation/settings/peer-editor.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../web/requests/request-signal.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
@@ -19,7 +20,7 @@ import { readFederationState } from "../../operate/status/read-state.ts";
 import { PEER_TEXTS, type Refusal } from "./forms.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { PEER_OPERATIONS } from "./operations.ts";
-import { confirmationPage, type FormState, type PeerPage, peerPage, peersPage } from "./pages.ts";
+import { confirmationPage, type FormState, formValuesOf, type PeerPage, peerPage, peersPage } from "./pages.ts";
 import { refusalFor, refusalOf } from "./refusals.ts";
 
 const { call, previewCall } = callsOf(PEER_OPERATIONS);
@@ -41,6 +42,7 @@ const Change = Type.Object({
   weight: Optional,
   suspend: Optional,
   index: Optional,
+  opened: Optional,
 });
 
 const BAD_ID: Refusal = { kind: "invalid", field: "nodeId", problem: "expected 64 characters of 0-9 and a-f" };
@@ -123,6 +125,8 @@ export const peerPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   );
 
   app.post("/peer", formRoute(ADMINISTRATION, { body: Change }), async ({ body: typed }, reply) => {
+    const stored = (await readPeers(reply, options)).peers.find(({ node_id }) => node_id === typed.nodeId);
+    if (stored !== undefined) keepOthersChanges(typed, formValuesOf(stored));
     const { nodeId, name, address, region, weight } = typed;
     // Browsers do not send a checkbox that is not ticked.
     const unticked = address === undefined ? undefined : "false";

@@ -11,6 +11,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 
 export const TEXTS = catalog("relay");
 
@@ -32,11 +33,16 @@ ${state.enabled ? html`<h2>${t.peers}</h2>${peerTable(page.peers, language)}` : 
   return pageOf({ language, title: t.card.title, main, query: "" });
 }
 
+export const relayValues = ({ enabled, maxBytesPerSecond }: RelayPage["state"]) => ({
+  enabled,
+  bandwidth: sizeText(maxBytesPerSecond),
+});
+
 function form({ state, refused, formToken }: RelayPage, language: Language): Html {
   const t = TEXTS[language];
-  const { enabled, bandwidth } = refused?.typed ?? { ...state, bandwidth: sizeText(state.maxBytesPerSecond) };
+  const { enabled, bandwidth } = refused?.typed ?? relayValues(state);
   const values = { enabled: enabled ? "on" : undefined, bandwidth };
-  return html`<form class="fields" method="post" action="/relay">${formTokenField(formToken)}
+  return html`<form class="fields" method="post" action="/relay">${formTokenField(formToken)}${openedField(relayValues(state))}
 ${checkboxField({ name: "enabled", label: t.enabled }, values)}
 ${inputField({ name: "bandwidth", label: t.bandwidth, hint: t.bandwidthHint, attributes: html`maxlength="64"` }, values)}
 <button>${t.save}</button></form>`;

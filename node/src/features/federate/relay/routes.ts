@@ -3,6 +3,7 @@
 import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -11,7 +12,7 @@ import { onPrimary } from "../../member-routes.ts";
 import { refusalOf } from "../peers/refusals.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { RELAY_OPERATIONS } from "./operations.ts";
-import { type RelayPage, relayPage, TEXTS } from "./pages.ts";
+import { type RelayPage, relayPage, relayValues, TEXTS } from "./pages.ts";
 
 const { call } = callsOf(RELAY_OPERATIONS);
 
@@ -39,6 +40,7 @@ export const relayPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   );
 
   app.post("/relay", formRoute(ADMINISTRATION, { body: Form }), async (request, reply) => {
+    keepOthersChanges(request.body, relayValues(options.federation.relay.state()));
     const typed = { enabled: request.body.enabled !== undefined, bandwidth: request.body.bandwidth };
     const operation = typed.enabled ? "relay-on" : "relay-off";
     const refusal = await refusalOf(() => call(options, request, operation, { bandwidth: typed.bandwidth }));

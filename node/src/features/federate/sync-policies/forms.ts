@@ -1,10 +1,17 @@
 /** The form of a policy. Pure. */
 
-import { POLICY_FIELDS, type PolicyField, type PolicyFields } from "../../../model/input/policy-fields.ts";
+import type { PolicySetting } from "../../../contract/settings/policies.ts";
+import {
+  POLICY_FIELDS,
+  type PolicyField,
+  type PolicyFields,
+  policyFieldsOf,
+} from "../../../model/input/policy-fields.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { checkbox, selectField, textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
+import type { FieldValues } from "../../../web/ui/opened-form.ts";
 
 export const POLICY_TEXTS = catalog("policies");
 
@@ -27,6 +34,17 @@ export function sentFields(body: Readonly<Record<string, string>>): PolicyFields
     name.startsWith(PEER_PREFIX) ? name.slice(PEER_PREFIX.length) : [],
   );
   return { ...Object.fromEntries(POLICY_FIELDS.map((name) => [name, body[name] ?? ""])), peer: ticked.join("\n") };
+}
+
+/** The reverse of `sentFields`. A list shows its first choice for an empty field. */
+export function formValuesOf(policy: PolicySetting): FieldValues {
+  const { peer = "", ...fields } = policyFieldsOf(policy);
+  const lists = POLICY_FIELDS.flatMap((name) => {
+    const [usual] = Object.keys(choicesOf(name, "en") ?? {});
+    return name === "peer" || usual === undefined ? [] : [[name, fields[name] || usual] as const];
+  });
+  const ticked = peer.split("\n").map((id) => [`${PEER_PREFIX}${id}`, id !== ""] as const);
+  return { ...fields, ...Object.fromEntries([...lists, ...ticked]) };
 }
 
 export interface PolicyForm {

@@ -8,6 +8,7 @@ import { textField } from "../../../web/ui/form-controls.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { policyPath } from "../../../web/ui/paths.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { type FederationState, STATE_TEXTS, type StateItem } from "../../operate/status/archive-state.ts";
@@ -15,7 +16,7 @@ import { copyItems, stoppedPeerItems } from "../../operate/status/federation-ite
 import { itemDetails, itemSummary } from "../../operate/status/pages.ts";
 import { ownerNote, PEER_TEXTS, type Refusal, refusalNotice } from "../peers/forms.ts";
 import { live } from "../peers/pages.ts";
-import { choicesOf, POLICY_TEXTS, policyInputs } from "./forms.ts";
+import { choicesOf, formValuesOf, POLICY_TEXTS, policyInputs } from "./forms.ts";
 
 export interface PoliciesPage {
   readonly state: FederationState;
@@ -117,7 +118,7 @@ function form({ entry, typed, peers, state, formToken, mayAdd }: PolicyPage, lan
   const removal = html`<form class="fields" method="post" action="/policy/remove${REVIEW}">${formTokenField(formToken)}${identity}
 <button class="minor danger">${t.remove}</button></form>`;
   return html`<form class="fields" method="post" action="/policy"${typed && html` data-unsaved`}>${formTokenField(formToken)}${identity}
-${policyInputs({ fields, peers, collections: state.collections }, language)}
+${entry && openedField(formValuesOf(entry.value))}${policyInputs({ fields, peers, collections: state.collections }, language)}
 <button>${entry === undefined ? t.create : t.save}</button></form>${entry && removal}${unsavedInputGuard(language)}`;
 }
 

@@ -4,6 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { policyWith } from "../../../federation/settings/policy-editor.ts";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { callsOf } from "../../calls.ts";
@@ -13,7 +14,7 @@ import { onPrimary } from "../../member-routes.ts";
 import { readFederationState } from "../../operate/status/read-state.ts";
 import type { Refusal } from "../peers/forms.ts";
 import { refusalOf } from "../peers/refusals.ts";
-import { POLICY_TEXTS, sentFields } from "./forms.ts";
+import { formValuesOf, POLICY_TEXTS, sentFields } from "./forms.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { POLICY_OPERATIONS } from "./operations.ts";
 import { type PoliciesPage, type PolicyPage, policiesPage, policyPage } from "./pages.ts";
@@ -43,6 +44,8 @@ export const policyRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     const { body } = request;
     const isNew = body["new"] !== undefined;
     const name = (isNew ? body["name"]?.trim() : body["name"]) ?? "";
+    const stored = isNew ? undefined : options.federation.settings.policies.find(({ key }) => key === name);
+    if (stored !== undefined) keepOthersChanges(body, formValuesOf(stored.value));
     const fields = sentFields(body);
     const refusal = await refusalOf(() =>
       isNew

@@ -19,6 +19,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import type { TypedValues } from "../../../web/ui/typed-values.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 import { DESTINATION_TYPES, type DestinationType } from "./forms.ts";
@@ -91,7 +92,7 @@ export function destinationPage(form: DestinationForm, language: Language): stri
   const title = isNew ? t.newDestination(t.types[type]) : t.editDestination(values["name"] ?? "");
   const name = isNew
     ? html`<input type="hidden" name="new" value="true">${inputField({ name: "name", label: common.name, hint: common.nameHint, attributes: NAME_ATTRIBUTES }, values)}`
-    : html`<input type="hidden" name="name" value="${values["name"]}">`;
+    : html`<input type="hidden" name="name" value="${values["name"]}">${openedField(values)}`;
   const main = html`<h1>${title}</h1>${notSavedNotice(form.refusal, language)}
 <form class="fields" method="post" action="/notification?type=${type}">${formTokenField(form.formToken)}${name}
 ${type === "webhook" ? webhookFields(form, language) : emailFields(form, language)}

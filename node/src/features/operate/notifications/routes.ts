@@ -4,6 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../../web/requests/entry-forms.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -74,6 +75,7 @@ export const notificationPageRoutes = onPrimary<FeatureNeeds>(async (app, option
   app.post("/notification", formRoute(ADMINISTRATION, { querystring, body: TypedFields }), async (request, reply) => {
     const { body: values, query, formToken } = request;
     const isNew = "new" in values;
+    if (!isNew) keepOthersChanges(values, valuesOf(knownEntry(settings, "notifications", values["name"] ?? "").value));
     const refusal = await refusalOf(request, () => {
       const destination = destinationOf(query.type, values);
       (isNew ? checkNewEntry : knownEntry)(settings, "notifications", destination.name);

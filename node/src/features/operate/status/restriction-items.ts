@@ -21,13 +21,14 @@ export const settingProblems: ProblemSource<Pick<ArchiveServices, "settings">> =
 ) => {
   const { config, invalid } = STATE_TEXTS[language];
   const page = state();
-  const effectOf = ({ closedCollections, disablesRole }: ConfigProblem): string => {
+  const effectOf = ({ closedCollections, disablesRole, age }: ConfigProblem): string => {
+    if (age !== undefined) return config.ambiguousAge(age, closedCollections.join(", "));
     if (closedCollections.length > 0) return config.closed(closedCollections.join(", "));
     return disablesRole === true ? config.roleDisabled : config.ignored;
   };
   const unknown = page.configProblems.map((problem) => ({
     name: config.name(problem.path),
-    state: config.unknown,
+    state: problem.age === undefined ? config.unknown : invalid.state,
     reason: effectOf(problem),
     nextStep: page.owner.kind === "kubernetes" ? config.stepInKubernetes : config.step,
   }));

@@ -14,6 +14,7 @@ import type { PersonalToken } from "../../../web/login/personal-tokens.ts";
 import { daysOf } from "./expiry.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import { credentialOf, issuableRoles, mayManage } from "./permissions.ts";
+import { type ScheduledWork, scheduledWork } from "./scheduled-work.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
@@ -48,6 +49,14 @@ const CREATING = {
     "It has at most the caller's role. A personal token creates others only where it is an administrator, and they end with it.",
   input: NewToken,
 };
+
+function workOf(needs: FeatureNeeds, id: string): ScheduledWork {
+  const ids = new Set([id, ...endingWith(needs, id).map((one) => one.id)]);
+  return scheduledWork(
+    needs,
+    needs.logins.tokens.all().filter((token) => ids.has(token.id)),
+  );
+}
 
 export const TOKEN_OPERATIONS = {
   "token-list": operation.readOnly({
@@ -105,17 +114,24 @@ export const TOKEN_OPERATIONS = {
       alsoRevoked: Type.Array(Type.Object({ ...Id.properties, name: NewToken.properties.name }), {
         description: "The unexpired tokens that were created with it",
       }),
+      scheduledCrawls: Type.Array(Type.String(), {
+        description: "Ids of those that these tokens saved last. They go on",
+      }),
+      scheduledSitesIn: Type.Array(Type.String(), { description: "The collections with such sites" }),
     }),
     ...USERS,
     run: async (needs, { id }, call) => {
-      const token = { ...managedToken(needs, id, call), alsoRevoked: endingWith(needs, id) };
+      const token = { ...managedToken(needs, id, call), alsoRevoked: endingWith(needs, id), ...workOf(needs, id) };
       await needs.logins.tokens.revoke(id, call.author);
       return token;
     },
     preview: async (needs, { id }, call) => {
       const removed = entryRemoved(managedToken(needs, id, call).name);
       const others = endingWith(needs, id).map(({ name }) => ({ code: "token-revoked", subject: name }) as const);
-      return { ...removed, notes: [...(removed.notes ?? []), ...others] };
+      const { scheduledCrawls, scheduledSitesIn } = workOf(needs, id);
+      const crawls = scheduledCrawls.map((subject) => ({ code: "crawl-goes-on", subject }) as const);
+      const sites = scheduledSitesIn.map((subject) => ({ code: "sites-go-on", subject }) as const);
+      return { ...removed, notes: [...(removed.notes ?? []), ...others, ...crawls, ...sites] };
     },
     audit: (_input, { name, alsoRevoked: { length } }) => ({
       action: "revoke-token",

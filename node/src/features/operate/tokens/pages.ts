@@ -8,6 +8,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { onceField } from "../../../web/ui/once-field.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
 
@@ -101,7 +102,7 @@ function form(page: TokensPage, language: Language): Html {
   );
   const choices = roles.map((role) => [role, t.roles[role]] as const);
   const hint = issuerExpiresAt === undefined ? undefined : t.endsWithIssuer(FORMATS[language].date(issuerExpiresAt));
-  return html`${errorNotice(refused && t.roleTooHigh)}<form class="fields" method="post" action="/tokens">${formTokenField(page.formToken)}
+  return html`${errorNotice(refused && t.roleTooHigh)}<form class="fields" method="post" action="/tokens">${formTokenField(page.formToken)}${onceField()}
 ${inputField({ name: "name", label: t.name, attributes: html`required maxlength="100"` }, values)}
 ${selectField({ name: "role", label: t.role }, choices, values)}
 ${selectField({ name: "collection", label: t.scope }, scopes, values)}

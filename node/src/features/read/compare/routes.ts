@@ -1,5 +1,7 @@
 /** `GET /_compare` compares two captures, `/_compare/phrase` follows a phrase over time, and `/_compare/step` serves toolbars. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
+import type { FastifyRequest } from "fastify";
 import Type from "typebox";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
@@ -52,7 +54,9 @@ export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
     const found = await pageCaptures(request, { ...query, around, budgetMs: BUDGET_MS.choice }, options);
     const pair = await chosenPair(found, query);
     const content =
-      show === "pages" ? { frames: await framesOf(found, pair, options) } : await compareTexts(found, pair, options);
+      show === "pages"
+        ? { frames: await framesOf(request, found, pair, options) }
+        : await compareTexts(found, pair, options);
     const redirects = found.redirects.filter((capture) => capture === pair.before || capture === pair.after);
     const captures = [...found.history.captures, ...redirects].sort((a, b) => a.timestamp.localeCompare(b.timestamp));
     const page = { ...shownOf(found), captures, pair, status: statusChangeIn(found, pair), show, phrase, content };
@@ -83,8 +87,13 @@ export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> 
   });
 };
 
-async function framesOf({ view, signal }: PageCaptures, pair: Pair, options: ConsoleRoutesOptions) {
-  const frame = (capture: ListedCapture) => frameOf(view.showing(capture), capture, options, signal);
+async function framesOf(
+  request: FastifyRequest,
+  { view, signal }: PageCaptures,
+  pair: Pair,
+  options: ConsoleRoutesOptions,
+) {
+  const frame = (capture: ListedCapture) => frameOf(view.showing(capture), capture, options, { request, signal });
   const [before, after] = await Promise.all([frame(pair.before), frame(pair.after)]);
   return { before, after };
 }

@@ -38,6 +38,7 @@ import { keepLocation, originOf } from "../../../web/links.ts";
 import type { Logins } from "../../../web/login/logins.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
 import { archivedUrl } from "../../../web/requests/archived-url.ts";
+import { clientAddressOf } from "../../../web/requests/client-address.ts";
 import { PUBLIC, PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { deadlineSignal, requestSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
@@ -62,7 +63,7 @@ import { memoryDatabaseRoutes } from "./memory-database.ts";
 
 export interface CaptureRoutesOptions extends ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
-  readonly logins?: Pick<Logins, "collectionOf"> | undefined;
+  readonly logins?: Pick<Logins, "readTicket"> | undefined;
   readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
   /** Default: that of the listener. */
   readonly pathPrefix?: string;
@@ -129,8 +130,8 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
     const { stamp, ticket } = request.params;
     const { timestamp, purpose } = parseStamp(stamp);
     if (purpose === undefined) return refuseStamp(reply, stamp);
-    const collection = options.logins?.collectionOf(ticket);
-    if (collection === undefined || !options.access.has(options.access.parentOfTrial(collection) ?? collection)) {
+    const collection = collectionOfTicket(ticket, request, options);
+    if (collection === undefined) {
       throw new HttpProblem("auth-required", "this page has been open for too long: reload it");
     }
     const url = archivedUrl(request.originalUrl, slashes + 2);
@@ -208,6 +209,17 @@ function waybackFormOf(
   return request.params.collection === WAYBACK && isWayback
     ? { collection: WAYBACK, modifier: `${purpose}_` }
     : undefined;
+}
+
+function collectionOfTicket(
+  ticket: string,
+  request: FastifyRequest,
+  { logins, access }: CaptureRoutesOptions,
+): string | undefined {
+  const { collection, isOfReadingRoom } = logins?.readTicket(ticket) ?? {};
+  if (collection === undefined || !access.has(access.parentOfTrial(collection) ?? collection)) return undefined;
+  const hasLeft = isOfReadingRoom && !access.isViewable({ kind: "anonymous", ...clientAddressOf(request) }, collection);
+  return hasLeft ? undefined : collection;
 }
 
 const TicketParams = Type.Object({ ticket: Type.String(), stamp: Type.String(), "*": Type.String() });

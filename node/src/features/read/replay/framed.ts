@@ -12,6 +12,7 @@ import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
 import { findInView } from "../../../replay/lookup/find-requested-capture.ts";
 import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { isOtherUrl, substituteNotes } from "../../../replay/notice/notices.ts";
+import type { TicketHolder } from "../../../web/login/logins.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../../web/responses/restricted-page.ts";
@@ -75,7 +76,7 @@ export async function sendFramed(
   const siteHosts = options.sites?.policySources;
   const restricted = await restrictedCollection(view, capture, options, signal);
   if (restricted !== undefined) {
-    const place = options.logins.ticketFor(restricted);
+    const place = ticketOf(restricted, reply.request, options);
     const site = withCode(await hostOf(restricted, shown, options, signal), restricted, reply.request, options);
     return sendPage(
       reply,
@@ -117,7 +118,7 @@ export async function frameOf(
   requested: ViewReader,
   { url, timestamp }: Pick<RawCapture, "url" | "timestamp">,
   options: ConsoleRoutesOptions,
-  signal: AbortSignal,
+  { request, signal }: { readonly request: FastifyRequest; readonly signal: AbortSignal },
 ): Promise<DescribedFrame | NoFrame> {
   const capture = await requested.accepting("*/*").nearest(timestamp, url, signal);
   await capture?.[Symbol.asyncDispose]();
@@ -127,7 +128,7 @@ export async function frameOf(
   if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
   const view = await viewOfPage(requested, capture, options, signal);
   const restricted = await restrictedCollection(view, capture, options, signal);
-  const place = restricted === undefined ? view.name : options.logins.ticketFor(restricted);
+  const place = restricted === undefined ? view.name : ticketOf(restricted, request, options);
   const isRestricted = restricted !== undefined || (capture.heldBy !== undefined && view.audience === "member");
   const notices = { isTruncated: isTruncated(capture), notes: notesOn(capture) };
   return { place: place ?? view.name, timestamp, address: capture.url, isRestricted, ...notices };
@@ -181,14 +182,29 @@ function withCode(
   host: SiteHost | undefined,
   collection: string,
   request: FastifyRequest,
-  { access, callerOf, logins }: ConsoleRoutesOptions,
+  options: ConsoleRoutesOptions,
 ): SiteHost | undefined {
   if (host === undefined || request.headers.authorization !== undefined) return undefined;
+  const holder = holderOf(collection, request, options);
+  const code = options.logins.sites.newCode(host.label, "login" in holder ? holder : { readingRoom: true });
+  return code === undefined ? undefined : { ...host, code };
+}
+
+const ticketOf = (collection: string, request: FastifyRequest, options: ConsoleRoutesOptions): string | undefined =>
+  options.logins.ticketFor(collection, holderOf(collection, request, options));
+
+/** Why the caller may read the collection or trial. What it gets for the page's resources ends with that reason. */
+function holderOf(
+  collection: string,
+  request: FastifyRequest,
+  { access, callerOf, logins }: ConsoleRoutesOptions,
+): TicketHolder {
+  const caller = callerOf(request);
   const parent = access.parentOfTrial(collection);
   const [ruling, role] = parent === undefined ? [collection, "reader" as const] : [parent, "contributor" as const];
-  const login = hasRole(callerOf(request), role, ruling) ? logins.loginOf(request, ruling, role) : undefined;
-  const code = logins.sites.newCode(host.label, login === undefined ? { readingRoom: true } : { login });
-  return code === undefined ? undefined : { ...host, code };
+  if (caller.kind !== "token" || !hasRole(caller, role, ruling)) return { readingRoom: true };
+  const login = request.headers.authorization === undefined ? logins.loginOf(request, ruling, role) : undefined;
+  return login === undefined ? { tokenId: caller.tokenId } : { login };
 }
 
 function notesOn(capture: Parameters<typeof substituteNotes>[0]) {

@@ -6,7 +6,6 @@ import { type SiteNote, SiteNoteSchema, siteEntryKey } from "../../../contract/s
 import { typedHost } from "../../../model/input/typed-host.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import { contributorOf, operationsWith } from "../../../operations/operation.ts";
-import { entryRemoved } from "../../../operations/preview.ts";
 import { TypedName } from "../../curate/collection-settings/schemas.ts";
 import { downloadsWith } from "../../downloads.ts";
 import { openDublinCore } from "./downloads.ts";
@@ -30,7 +29,7 @@ function fieldsOf({ properties }: { readonly properties: object }, note: SiteNot
 }
 
 const reset = operation({
-  summary: "Remove the note about the site of a host or a URL",
+  summary: "Delete the title, description, subjects and other public fields of the site of a host or a URL",
   input: TypedSite,
   output: Type.Boolean({ description: "Whether there was one" }),
   ...contributorOf("collection"),
@@ -40,7 +39,8 @@ const reset = operation({
   preview: async ({ settings }, { collection, host }) => {
     const key = siteEntryKey(collection, typedHost(host));
     settings.checkOwner("sites", key);
-    return settings.get("sites", key) === undefined ? { canUndo: true } : entryRemoved(`the note about ${host}`);
+    if (settings.get("sites", key) === undefined) return { canUndo: true };
+    return { notes: [{ code: "site-description-deleted", subject: host }], canUndo: false };
   },
   audit: "by-service",
 });
@@ -111,7 +111,7 @@ export const SITE_OPERATIONS = {
     http: `PUT ${NOTE_PATH}`,
   }),
   "site-remove": operation({
-    summary: "Remove the note about a site",
+    summary: "Delete the title, description, subjects and other public fields of a site",
     input: SiteParams,
     output: Type.Boolean({ description: "Whether there was one" }),
     ...contributorOf("collection"),

@@ -18,6 +18,7 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { openedField } from "../../../web/ui/opened-form.ts";
 import { shownName } from "../../../web/ui/slots.ts";
 import type { TypedValues } from "../../../web/ui/typed-values.ts";
 import { REVIEW } from "../../curate/change-previews/pages.ts";
@@ -100,7 +101,7 @@ export function watchFormPage(form: WatchForm, language: Language): string {
   const title = isNew ? t.newWatch[kind] : t.editWatch(values["name"] ?? "");
   const name = isNew
     ? html`<input type="hidden" name="new" value="true">${inputField({ name: "name", label: common.name, hint: `${common.nameHint} ${t.nameHint}`, attributes: NAME_ATTRIBUTES }, values)}`
-    : html`<input type="hidden" name="name" value="${values["name"]}">`;
+    : html`<input type="hidden" name="name" value="${values["name"]}">${openedField(values)}`;
   const subject =
     kind === "page"
       ? { name: "url", label: t.url, attributes: html`inputmode="url" required maxlength="2048"` }

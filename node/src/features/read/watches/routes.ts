@@ -4,6 +4,7 @@ import type { FastifyReply } from "fastify";
 import Type from "typebox";
 import { ADMINISTRATION } from "../../../web/requests/declarations.ts";
 import { checkNewEntry, knownEntry, refusalOf, TypedFields } from "../../../web/requests/entry-forms.ts";
+import { keepOthersChanges } from "../../../web/requests/others-changes.ts";
 import { formRoute, pageRoute } from "../../../web/requests/page-routes.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { shownOwner } from "../../../web/ui/entries.ts";
@@ -83,6 +84,7 @@ export const watchPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   app.post(WATCH_FORM_PATH, formRoute(ADMINISTRATION, { body: TypedFields }), async (request, reply) => {
     const { body: values } = request;
     const isNew = "new" in values;
+    if (!isNew) keepOthersChanges(values, valuesOf(knownEntry(settings, "watches", values["name"] ?? "").value));
     const refusal = await refusalOf(request, () => {
       const watch = watchOf(values);
       (isNew ? checkNewEntry : knownEntry)(settings, "watches", watch.name);

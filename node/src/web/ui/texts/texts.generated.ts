@@ -1082,7 +1082,6 @@ export interface Texts {
       readonly "custody-too-many": (max: string) => string;
       readonly "custody-not-a-number": () => string;
       readonly "custody-decreasing": () => string;
-      readonly "custody-changed": () => string;
       readonly declared: () => string;
       readonly "exclusion-invalid": (line: string) => string;
       readonly "mistyped-encoding": (line: string) => string;
@@ -1414,6 +1413,7 @@ export interface Texts {
         readonly empty: string;
         readonly tooLong: (most: number, mebibytes: number) => string;
         readonly damaged: (mebibytes: number) => string;
+        readonly encoding: string;
         readonly busy: string;
       };
     };
@@ -1577,6 +1577,8 @@ export interface Texts {
       readonly seeds: (file: string) => string;
       readonly pattern: (problem: string) => string;
       readonly proxy: (url: string) => string;
+      readonly login: (name: string) => string;
+      readonly encoding: (problem: string) => string;
       readonly credentials: (none: string) => string;
       readonly browser: (none: string) => string;
     };
@@ -1609,6 +1611,7 @@ export interface Texts {
       readonly sessionHint: string;
       readonly browser: string;
       readonly linkedPages: string;
+      readonly publish: string;
       readonly skipControls: string;
       readonly readOnlyPosts: string;
       readonly steps: string;
@@ -1796,6 +1799,8 @@ export interface Texts {
       readonly settings: string;
       readonly limits: string;
       readonly limitsOf: (pages: number, bytes: number, hours: number) => string;
+      readonly publish: string;
+      readonly isPublished: string;
       readonly browser: string;
       readonly linkedPages: string;
       readonly withoutControls: string;
@@ -1856,6 +1861,29 @@ export interface Texts {
     readonly refused: (reason: Part) => Html;
     readonly incomplete: (reason: Part) => Html;
   };
+  readonly encoding: {
+    readonly label: string;
+    readonly hint: string;
+    readonly check: string;
+    readonly names: {
+      readonly western: string;
+      readonly mac: string;
+      readonly central: string;
+      readonly baltic: string;
+      readonly cyrillic: string;
+      readonly greek: string;
+      readonly turkish: string;
+      readonly hebrew: string;
+      readonly arabic: string;
+      readonly vietnamese: string;
+      readonly thai: string;
+      readonly japanese: string;
+      readonly simplified: string;
+      readonly traditional: string;
+      readonly korean: string;
+      readonly wide: string;
+    };
+  };
   readonly entries: {
     readonly name: string;
     readonly nameHint: string;
@@ -1890,6 +1918,14 @@ export interface Texts {
         readonly advice: string;
       };
       readonly forbidden: {
+        readonly title: string;
+        readonly advice: string;
+      };
+      readonly conflict: {
+        readonly title: string;
+        readonly advice: string;
+      };
+      readonly repeated: {
         readonly title: string;
         readonly advice: string;
       };
@@ -3415,6 +3451,9 @@ export interface Texts {
       readonly "in-place-unserved": () => string;
       readonly "peer-refused": (name: string) => string;
       readonly "block-lifted": (name: string) => string;
+      readonly "site-description-deleted": (name: string) => string;
+      readonly "crawl-goes-on": (name: string) => string;
+      readonly "sites-go-on": (collection: string) => string;
       readonly "token-revoked": (name: string) => string;
       readonly "entry-removed": (name: string) => string;
       readonly "approval-withdrawn": (name: string) => string;
@@ -3443,7 +3482,6 @@ export interface Texts {
       readonly "source-overruled": () => string;
       readonly "new-custodian": (name: string) => string;
       readonly "new-group": (name: string) => string;
-      readonly "age-in-minutes": (minutes: string) => string;
     };
     readonly atPartners: string;
     readonly partners: {
@@ -4102,6 +4140,8 @@ export interface Texts {
       readonly fileHint: string;
       readonly cells: string;
       readonly frequencyHint: string;
+      readonly previewAgain: string;
+      readonly markedPrivate: (count: number) => string;
       readonly preview: string;
       readonly previewTitle: string;
       readonly counts: (added: number, changed: number, unchanged: number) => string;
@@ -4508,6 +4548,7 @@ export interface Texts {
       readonly ignored: string;
       readonly roleDisabled: string;
       readonly closed: (collections: string) => string;
+      readonly ambiguousAge: (age: string, collection: string) => string;
       readonly step: string;
       readonly stepInKubernetes: string;
     };
@@ -4543,6 +4584,9 @@ export interface Texts {
       readonly requestsStep: string;
       readonly crawl: (name: string) => string;
       readonly crawlFailed: string;
+      readonly loginHeld: string;
+      readonly loginPublished: string;
+      readonly loginStep: string;
       readonly crawlStep: string;
       readonly session: (name: string) => string;
       readonly sessionUnusable: string;

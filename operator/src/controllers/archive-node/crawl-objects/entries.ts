@@ -85,7 +85,7 @@ export function participationEntry(
   { collection, capacity, proxy }: Member,
   ownerID: string,
 ): Participation {
-  const { join, politeness, session, suspend, browser } = spec;
+  const { join, politeness, session, publish, suspend, browser } = spec;
   return {
     name: entryName,
     peer: ownerID,
@@ -93,7 +93,7 @@ export function participationEntry(
     collection,
     acceptChanges: join === undefined || join.acceptChanges === true,
     ...(join === undefined && spec.steps !== undefined && { acceptSteps: true }),
-    ...definedOf({ capacity, session, suspend }),
+    ...definedOf({ capacity, session, publish, suspend }),
     ...requestsOf({ ...spec, proxy }),
     ...(join && {
       limits: explicitLimits(spec),

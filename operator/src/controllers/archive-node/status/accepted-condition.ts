@@ -1,7 +1,7 @@
 /** The `Accepted` condition: whether the spec is valid, and which of its fields have no effect or another one than they specify. Pure. */
 
 import { ANNOTATIONS, type ArchiveNodeConditionType, type ArchiveNodeReason, LABELS } from "@archivestream/crds";
-import { mistypedRule } from "@archivestream/node/contract";
+import { bareMinutesIn, minutesAdvice, mistypedRule } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { isUrl } from "../../../cluster/peer-address.ts";
 import { outsideOfRange, partsOfBytes } from "../../../model/adjusted-values.ts";
@@ -85,6 +85,9 @@ function notesOn({ node, observed }: AcceptedInput): readonly Note[] {
 /** Of the spec alone: the rules that an ArchiveCollection adds are not for the readers of the ArchiveNode. */
 function mistypedExclusions({ spec }: EffectiveNode): readonly string[] {
   return (spec.collections ?? []).flatMap((collection) => {
+    const age = bareMinutesIn(collection);
+    if (age !== undefined)
+      return `in spec.collections[${collection.name}], ${minutesAdvice(age)}. Until then it is private`;
     const found = mistypedRule(collectionOf(collection, () => undefined));
     if (found === undefined) return [];
     return `in spec.collections[${collection.name}], ${found.problem}. Until then it hides more than intended`;

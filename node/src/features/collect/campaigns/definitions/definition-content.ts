@@ -151,13 +151,13 @@ export function ancestorsAfter(parents: readonly CampaignDefinition[]): number[]
  */
 export function restoredEntry(content: Content, own: CrawlConfig | undefined): CrawlConfig {
   const { schedule, time_zone: timeZone } = content.terms;
-  const { session, networks, campaign } = own ?? { networks: [], campaign: { capacity: 0 } };
+  const { session, publish, networks, campaign } = own ?? { networks: [], campaign: { capacity: 0 } };
   const invited = content.invited.map(({ node_id }) => node_id);
   return {
     ...settingsInTerms(content.terms),
     ...{ name: content.campaign, seeds: [], browser: content.browser },
     ...withoutUndefined({ schedule, timeZone }),
-    ...(session !== undefined && { session }),
+    ...withoutUndefined({ session, publish }),
     ...(networks !== undefined && { networks }),
     campaign: {
       ...campaign,

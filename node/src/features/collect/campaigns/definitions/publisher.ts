@@ -13,6 +13,7 @@ import { editOf } from "../../../../archive/settings/user-entries.ts";
 import { messageOf } from "../../../../contract/coded-error.ts";
 import { canonicalSize } from "../../../../contract/cryptography/canonical-json.ts";
 import { literalId } from "../../../../contract/identity/present-id.ts";
+import { EncodingError } from "../../../../contract/input/saved-text.ts";
 import { CAMPAIGN_LIMITS, invitedBy } from "../../../../contract/settings/campaign.ts";
 import type { CrawlConfig } from "../../../../contract/settings/crawls.ts";
 import type { NodeIdentity } from "../../../../federation/identity/node-identity.ts";
@@ -21,6 +22,7 @@ import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import type { WriteFence } from "../../../../platform/lifecycle/write-fence.ts";
 import { Semaphore } from "../../../../platform/limits/semaphore.ts";
 import { Scheduler } from "../../../../platform/scheduling/scheduler.ts";
+import { inUnicode } from "../../../../platform/url-lists/list-encoding.ts";
 import {
   type CampaignDefinition,
   DEFINITION_LIMITS,
@@ -247,18 +249,27 @@ export class Publisher {
     };
   }
 
-  async #declaredSeeds({ name, seeds, seedsFile }: CrawlConfig, known: string | undefined): Promise<ListedSeeds> {
+  async #declaredSeeds(
+    { name, seeds, seedsFile, encoding }: CrawlConfig,
+    known: string | undefined,
+  ): Promise<ListedSeeds> {
     const file = seedsFile === undefined ? undefined : await stat(seedsFile, EXACT).then(exactStats, () => undefined);
     if (seedsFile !== undefined && (file === undefined || (file.size === 0 && seeds.length === 0)))
       return { problem: `${seedsFile} is missing or empty` };
-    const source = hash("sha256", JSON.stringify([seeds, seedsFile, file?.ino, file?.ctimeMs, file?.size]));
+    const source = hash(
+      "sha256",
+      JSON.stringify([seeds, seedsFile, file?.ino, file?.ctimeMs, file?.size].concat(encoding ?? [])),
+    );
     if (source === known) return { source };
     const refused = this.#refused.get(name);
     if (refused?.source === source) return { problem: refused.reason };
     if (Math.abs(Date.now() - (file?.ctimeMs ?? 0)) < FILE_SETTLE_MS) return { problem: "its seeds are being read" };
-    const lists = seedsFile === undefined ? [seeds] : [seeds, await readFile(seedsFile).catch(() => undefined)];
-    if (lists.includes(undefined)) return { problem: `${seedsFile} cannot be read` };
-    return { source, edit: { action: "replace", lists: lists.filter((list) => list !== undefined) } };
+    if (seedsFile === undefined) return { source, edit: { action: "replace", lists: [seeds] } };
+    return readFile(seedsFile)
+      .then((list): ListedSeeds => ({ source, edit: { action: "replace", lists: [seeds, inUnicode(list, encoding)] } }))
+      .catch((error) => ({
+        problem: `${seedsFile} cannot be read${error instanceof EncodingError ? `: ${error.message}` : ""}`,
+      }));
   }
 
   #invited({ campaign }: CrawlConfig, before: CampaignDefinition | undefined): InvitedArchive[] {

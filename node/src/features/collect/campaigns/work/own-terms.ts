@@ -22,9 +22,9 @@ export function ownTermsOf(held: HeldCampaign): OwnTerms {
 }
 
 export function crawlSettingsOf(held: HeldCampaign, collection: string): SiteCrawlSettings {
-  const { session, headers, proxy, ignoreRobots, userAgent, contact, networks } =
+  const { session, publish, headers, proxy, ignoreRobots, userAgent, contact, networks } =
     held.role === "owner" ? held.crawl : held.participation;
-  const own = { session, headers, proxy, ignoreRobots, userAgent, contact, networks };
+  const own = { session, publish, headers, proxy, ignoreRobots, userAgent, contact, networks };
   const settings = { ...settingsInTerms(held.definition.terms), collection, ...withoutUndefined(own) };
   // It is not a term: no archive can make another one send `POST` requests.
   if (held.role === "owner") return { ...settings, ...withoutUndefined({ readOnlyPosts: held.crawl.readOnlyPosts }) };

@@ -2,6 +2,7 @@
 import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import { isWrittenAsUrl } from "../../../../platform/url-lists/tables.ts";
 import { COLUMNS, type Column, plainWord } from "./cells.ts";
+import { markingsOf } from "./marks.ts";
 
 /**
  * The headings that an import accepts for a field besides the field's own name, separated by spaces. If several columns match,
@@ -28,6 +29,8 @@ export interface ReadColumn {
   readonly name: string;
   /** The field of a site that this column fills. Absent if the import ignores the column. */
   readonly field?: Column | "url";
+  /** How its cells mark a new site. */
+  readonly markings: ReturnType<typeof markingsOf>;
 }
 
 /**
@@ -49,7 +52,12 @@ export function columnsOf({ headings, urlColumn, rows }: UrlTable): readonly Rea
   }
   return filledColumns([headings, ...rows.map(({ cells }) => cells)]).map((at) => {
     const field = fields.get(at);
-    return { at, name: headings[at]?.slice(0, HEADING_CHARS) || `#${at + 1}`, ...(field && { field }) };
+    return {
+      at,
+      name: headings[at]?.slice(0, HEADING_CHARS) || `#${at + 1}`,
+      ...(field && { field }),
+      markings: markingsOf(words[at] ?? ""),
+    };
   });
 }
 

@@ -1,6 +1,8 @@
 /** The form that takes a spreadsheet of sites, and the preview of its import. Pure. */
+
 import { isSinglePage } from "../../../../contract/collections/site-address.ts";
 import { formTokenField, joined, table } from "../../../../web/ui/elements.ts";
+import { encodingField } from "../../../../web/ui/encoding-field.ts";
 import { notSavedNotice } from "../../../../web/ui/entries.ts";
 import { checkbox, hiddenFields, linesField, selectField } from "../../../../web/ui/form-controls.ts";
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
@@ -43,8 +45,10 @@ export interface ImportForm {
 }
 
 export interface ImportPreview {
-  readonly input: Choices & { readonly file: string };
-  readonly report: ImportReport;
+  /** It has `encoding` if the file does not tell its own. */
+  readonly input: Choices & { readonly file: string; readonly encoding?: string };
+  /** Or why the file cannot be read in that encoding. */
+  readonly report: ImportReport | string;
   readonly formToken: string;
 }
 
@@ -72,7 +76,15 @@ ${form.isAdministrator ? checkbox("privateNetworks", crawl.private, privateNetwo
 
 export function importPreviewPage({ input, report, formToken }: ImportPreview, language: Language): string {
   const t = TABLE_TEXTS[language].import;
-  const { added, changed, unchanged, invalid } = report;
+  const { encoding, ...others } = input;
+  const heading = html`${trail(input, language)}<h1>${t.previewTitle}</h1>`;
+  const choice =
+    encoding &&
+    html`<form class="fields" method="post" enctype="multipart/form-data" action="${IMPORT_PATH}${REVIEW}">${formTokenField(formToken)}${hiddenFields(others)}
+${encodingField({ encoding }, language, true)}<button class="minor">${t.previewAgain}</button></form>`;
+  const page = (main: Html) => pageOf({ language, title: t.previewTitle, main, query: "" });
+  if (typeof report === "string") return page(html`${heading}${notSavedNotice(report, language)}${choice}`);
+  const { added, changed, unchanged, invalid, markedPrivate } = report;
   const resumed = report.rows.filter(({ changes }) =>
     changes.some(({ field, from }) => field === "frequency" && from === "never"),
   );
@@ -80,23 +92,25 @@ export function importPreviewPage({ input, report, formToken }: ImportPreview, l
     added + changed === 0
       ? html`<b>${t.nothing}</b>`
       : html`<button>${invalid === 0 ? t.confirm : t.confirmValid}</button>`;
-  const main = html`${trail(input, language)}<h1>${t.previewTitle}</h1><p><b>${t.counts(added, changed, unchanged)}</b> ${input.trial ? TRIAL_TEXTS[language].importEffect : t.effect}</p>
-${resumed.length > 0 ? html`<p class="notice">${t.resumed(resumed.length)}</p>` : undefined}
+  const main = html`${heading}${choice}<p><b>${t.counts(added, changed, unchanged)}</b> ${input.trial ? TRIAL_TEXTS[language].importEffect : t.effect}</p>
+${markedPrivate && html`<p class="notice">${t.markedPrivate(markedPrivate)}</p>`}${resumed.length > 0 ? html`<p class="notice">${t.resumed(resumed.length)}</p>` : undefined}
 ${columnSummary(report, language)}${rowSection("invalid", report, language)}${singlePages(report, language)}
 <form method="post" enctype="multipart/form-data" action="${IMPORT_PATH}">${formTokenField(formToken)}${hiddenFields({ ...input, skipInvalid: invalid > 0 })}
 <p class="actions">${button}<a href="${importPath(input.collection)}">${t.back}</a></p></form>
 ${rowSection("changed", report, language)}${rowSection("added", report, language)}`;
-  return pageOf({ language, title: t.previewTitle, main, query: "" });
+  return page(main);
 }
 
 function columnSummary({ columns, ignoredSheets }: ImportReport, language: Language): Html {
   const { import: t, fields, form } = TABLE_TEXTS[language];
   const read = (isPublic: boolean) =>
-    columns.flatMap(({ name, field }) => {
-      if (field === undefined || PUBLIC_COLUMNS.includes(field) !== isPublic) return [];
-      return name.toLowerCase() === fields[field].toLowerCase() ? name : `${name} → ${fields[field]}`;
+    columns.flatMap(({ name, field, marks }) => {
+      const isShown = field !== undefined && PUBLIC_COLUMNS.includes(field);
+      if ((field ?? marks) === undefined || isShown !== isPublic) return [];
+      const label = field === undefined ? name : fields[field];
+      return name.toLowerCase() === label.toLowerCase() ? name : `${name} → ${label}`;
     });
-  const ignored = columns.flatMap(({ name, field }) => (field === undefined ? name : []));
+  const ignored = columns.flatMap(({ name, field, marks }) => ((field ?? marks) === undefined ? name : []));
   const line = (label: string, names: readonly string[], hint?: Part) =>
     names.length === 0 ? undefined : html`<li><b>${label}:</b> ${joined(names)}${hint}</li>`;
   return html`<h2>${t.columns}</h2><ul class="plain changes">${line(form.public, read(true))}${line(form.private, read(false))}
@@ -126,8 +140,8 @@ function rowSection(result: ImportedRow["result"], report: ImportReport, languag
   const all = report.rows.filter((row) => row.result === result);
   if (all.length === 0) return undefined;
   const rows = all.slice(0, SHOWN_ROWS).map(
-    ({ sheet, line, address, problem, changes }) =>
-      html`<tr><td>${joined([sheet, line], ", ")}</td><td class="site-evidence">${problem === undefined ? readableAddress(address) : address}</td>
+    ({ sheet, line, address, problem, isOnTrial, changes }) =>
+      html`<tr><td>${joined([sheet, line], ", ")}</td><td class="site-evidence">${problem === undefined ? readableAddress(address) : address}${isOnTrial ? html` <span class="facts">${TRIAL_TEXTS[language].one}</span>` : undefined}</td>
 <td class="site-evidence">${problem === undefined ? changes.map((change) => changeItem(change, language)) : inEnglish(problem)}</td></tr>`,
   );
   const heading = t.results[result](all.length);

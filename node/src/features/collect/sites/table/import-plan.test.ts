@@ -29,7 +29,7 @@ test.each<[string, string | Buffer]>([
     "German Excel",
     Buffer.from(
       "sep=;\r\nListe 2026;;\r\n;;\r\nName;Webseite;Häufigkeit\r\nChöre, alt;choir.example;Wöchentlich\r\n#1 Club;http://town.example/Club;\r\n;;\r\n",
-      "latin1",
+      "utf8",
     ),
   ],
   [
@@ -179,4 +179,20 @@ test("refuses a list with millions of cells", () => {
   expect(() => imported(`url,title\n${`https://a.example/${",a".repeat(15_000)}\n`.repeat(270)}`)).toThrow(
     "too many cells",
   );
+});
+
+test.each([
+  ["Access", "Private", "Public"],
+  ["Publicly visible", "FALSE", "TRUE"],
+  ["Visibility", "reading room only", ""],
+  ["Private?", "x", "no"],
+  ["Seed status", "Restricted", "Active"],
+])("a site that the column %s marks as %s goes on trial", (heading, closed, open) => {
+  const { sites, markedPrivate } = imported(`URL,${heading}\na.example,${closed}\nb.example,${open}`);
+  expect([markedPrivate, ...sites.map(({ isOnTrial = false }) => isOnTrial)]).toEqual([1, true, false]);
+});
+
+test("an inactive seed gets no schedule", () => {
+  const { sites } = imported("URL,Status,Frequency\na.example,Inactive,daily\nb.example,Active,daily");
+  expect(sites.map(({ frequency = "never" }) => frequency)).toEqual(["never", "daily"]);
 });

@@ -14,6 +14,7 @@ import { unescapedCell } from "../../../../web/responses/csv.ts";
 import { MAX_CELL_CHARS } from "./cell-lengths.ts";
 import { type Cells, COLUMNS, type Column, cellsOf, headingOf, patchOf, siteUrlOf, type TypedPatch } from "./cells.ts";
 import { columnsOf, type ReadColumn } from "./headings.ts";
+import { type Mark, marksOf } from "./marks.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 
 /**
@@ -55,7 +56,9 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
     used.flatMap(({ table, columns }) =>
       table.rows.map((row): ReadRow => {
         const typed = row.cells[table.urlColumn ?? 0] ?? "";
-        const change = shiftProblem(row, table) ?? changeOf(typed, cellsIn(row, columns), known, defaults);
+        const marks = columns.flatMap(({ at, markings }) => marksOf(markings, row.cells[at] ?? ""));
+        const change =
+          shiftProblem(row, table) ?? changeOf(typed, cellsIn(row, columns), known, { ...defaults, marks });
         return {
           place: { line: row.line, ...(used.length > 1 && { sheet: table.sheet }) },
           typed: typed || row.text,
@@ -75,10 +78,18 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
     return (effect && reportedRow(place, effect)) ?? [];
   });
   const count = (result: ImportedRow["result"]) => rows.filter((row) => row.result === result).length;
-  const columns = used.flatMap((one) => one.columns).map(({ name, field }) => ({ name, ...(field && { field }) }));
+  const columns = used
+    .flatMap((one) => one.columns)
+    .map(({ name, field, markings: [marking] }) => ({
+      name,
+      ...(field && { field }),
+      ...(marking && { marks: marking.marks }),
+    }));
+  const markedPrivate = defaults.trial ? 0 : rows.filter(({ isOnTrial }) => isOnTrial).length;
   const report: ImportReport = {
     ...{ added: count("added"), changed: count("changed"), invalid: count("invalid") },
     unchanged: read.length - rows.length,
+    ...(markedPrivate > 0 && { markedPrivate }),
     columns: [...new Map(columns.map((column) => [JSON.stringify(column), column])).values()],
     ignoredSheets: tables.flatMap(({ sheet, urlColumn }) => (urlColumn === undefined && sheet !== "" ? sheet : [])),
     rows,
@@ -123,7 +134,7 @@ function changeOf(
   typed: string,
   cells: Cells,
   known: ReadonlyMap<string, SiteRecord>,
-  defaults: ImportDefaults,
+  defaults: ImportDefaults & { readonly marks: readonly Mark[] },
 ): SiteChange | string {
   const parsed = siteIn(typed);
   if (parsed.problem !== undefined) return parsed.problem;
@@ -134,8 +145,9 @@ function changeOf(
   if (typeof patch === "string") return patch;
   if (before === undefined) {
     const networks: TypedPatch["networks"] = defaults.privateNetworks === true ? "private" : "public";
-    const set = { url, frequency: defaults.frequency, networks, ...patch };
-    return { site, set, ...(defaults.trial && { isOnTrial: true }) };
+    const stopped = defaults.marks.includes("inactive") && { frequency: "never" as const };
+    const set = { url, frequency: defaults.frequency, networks, ...patch, ...stopped };
+    return { site, set, ...((defaults.trial || defaults.marks.includes("private")) && { isOnTrial: true }) };
   }
   const isNewStart = /^https?:/i.test(typed) && typed !== siteUrlOf(before) && shown?.startPage === "";
   return { site, set: { ...(isNewStart && { url }), ...patch } };
@@ -172,5 +184,6 @@ function reportedRow(place: Place, { before, after, changed, problem }: PlannedS
   const changes = (["url", ...COLUMNS] as const)
     .map((field) => ({ field, from: last[field] ?? "", to: next[field] }))
     .filter(({ from, to }) => from !== to);
-  return { ...row, result: before === undefined ? "added" : "changed", changes };
+  if (before !== undefined) return { ...row, result: "changed", changes };
+  return { ...row, result: "added", ...(after.isOnTrial && { isOnTrial: true }), changes };
 }

@@ -3,13 +3,16 @@
 import type { FastifyReply } from "fastify";
 import Type, { type Static } from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
+import { ENCODING } from "../../../../contract/settings/fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
+import { needsEncoding } from "../../../../platform/url-lists/list-encoding.ts";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { refusalOf } from "../../../../web/requests/entry-forms.ts";
 import { addMultipartForms } from "../../../../web/requests/multipart-forms.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { sendPage } from "../../../../web/responses/send-page.ts";
+import { WESTERN_EUROPEAN } from "../../../../web/ui/encoding-field.ts";
 import { perLanguage } from "../../../../web/ui/language.ts";
 import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
@@ -31,20 +34,33 @@ const CHOICES = {
   trial: Type.Boolean({ default: false }),
 };
 const Query = Type.Object({ collection: Type.Optional(CollectionName) });
-const Upload = Type.Object({ ...CHOICES, file: Type.Optional(Type.Unknown()), cells: Type.String({ default: "" }) });
+const encoding = Type.Optional(Type.String(ENCODING));
+/** `file` is a text in base64 if the preview is repeated with another encoding. */
+const Upload = Type.Object({
+  ...CHOICES,
+  encoding,
+  file: Type.Optional(Type.Unknown()),
+  cells: Type.String({ default: "" }),
+});
 /**
  * The form that confirms an import on the preview page. It sends the whole spreadsheet again, in base64, so that the archive
  * need not store the upload between the preview and the confirmation.
  */
-const Confirmed = Type.Object({ ...CHOICES, file: Type.String(), skipInvalid: Type.Boolean({ default: false }) });
+const Confirmed = Type.Object({
+  ...CHOICES,
+  encoding,
+  file: Type.String(),
+  skipInvalid: Type.Boolean({ default: false }),
+});
 
 const ANYWHERE = contributorIn("any-collection");
 const UPLOADING = { ...ANYWHERE, isCheckedFirst: true } as const;
 const bodyLimit = 1.5 * MAX_IMPORT_BYTES;
 
-async function base64Of({ file, cells }: Static<typeof Upload>): Promise<string> {
+async function bytesOf({ file, cells }: Static<typeof Upload>): Promise<Buffer> {
+  if (typeof file === "string" && file !== "") return Buffer.from(file, "base64");
   const list = file instanceof Blob && file.size > 0 ? file : new Blob([cells]);
-  return Buffer.from(await list.arrayBuffer()).toString("base64");
+  return Buffer.from(await list.arrayBuffer());
 }
 
 export const siteImportRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
@@ -70,23 +86,29 @@ export const siteImportRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
     { ...formRoute(UPLOADING, { body: Upload }), bodyLimit },
     async (request, reply) => {
       const { collection, frequency, privateNetworks, trial } = request.body;
-      const input = { collection, frequency, privateNetworks, trial, file: await base64Of(request.body) };
+      const bytes = await bytesOf(request.body);
+      const asked = needsEncoding(bytes) && { encoding: request.body.encoding || WESTERN_EUROPEAN };
+      const input = { collection, frequency, privateNetworks, trial, file: bytes.toString("base64"), ...asked };
       const planning = call(options, request, "site-import-plan", input);
       const refusal = await refusalOf(request, () => planning);
-      if (refusal !== undefined) return sendForm(reply.code(400), request.body, refusal);
-      const preview = { input, report: await planning, formToken: request.formToken };
-      return sendPage(reply, (language) => importPreviewPage(preview, language));
+      // Another encoding may mend it.
+      if (refusal !== undefined && !asked) return sendForm(reply.code(400), request.body, refusal);
+      const preview = { input, report: refusal ?? (await planning), formToken: request.formToken };
+      return sendPage(reply.code(refusal === undefined ? 200 : 400), (language) =>
+        importPreviewPage(preview, language),
+      );
     },
   );
 
   app.post(IMPORT_PATH, { ...formRoute(UPLOADING, { body: Confirmed }), bodyLimit }, async (request, reply) => {
-    const { collection, frequency, privateNetworks, trial, file, skipInvalid } = request.body;
+    const { collection, frequency, privateNetworks, trial, file, encoding, skipInvalid } = request.body;
     const importing = call(options, request, "site-import", {
       collection,
       frequency,
       privateNetworks,
       trial,
       file,
+      encoding,
       skipInvalid,
     });
     const refusal = await refusalOf(request, () => importing);

@@ -7,6 +7,7 @@ import { MAX_SITES, type SiteRecord } from "../../../../contract/collections/sit
 import { siteEntryKey } from "../../../../contract/settings/sites.ts";
 import { type Call, contributorOf, operationsWith } from "../../../../operations/operation.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
+import { inUnicode } from "../../../../platform/url-lists/list-encoding.ts";
 import { type UrlTable, urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
 import { TypedName } from "../../../curate/collection-settings/schemas.ts";
 import { downloadsWith } from "../../../downloads.ts";
@@ -29,12 +30,15 @@ const PART_CHARS = 256 * 1024;
 
 const refusal = (problem: string) => new SettingsError("INVALID", { kind: "sites", path: "", problem });
 
-function tablesIn(base64: string): readonly UrlTable[] {
+function tablesIn(base64: string, encoding: string | undefined): readonly UrlTable[] {
   if (/[^\w+/=\s-]/.test(base64)) throw refusal("send the file in base64");
   const bytes = Buffer.from(base64, "base64");
   if (bytes.length > MAX_IMPORT_BYTES) throw refusal(IMPORT_TOO_LARGE);
   try {
-    return urlTablesOf(bytes, { unpackedBytes: 2 * MAX_IMPORT_BYTES, rows: MAX_SITES });
+    return urlTablesOf(inUnicode(bytes, encoding, MAX_IMPORT_BYTES), {
+      unpackedBytes: 2 * MAX_IMPORT_BYTES,
+      rows: MAX_SITES,
+    });
   } catch (error) {
     throw refusal(`the file cannot be imported: ${(error as Error).message}`);
   }
@@ -42,10 +46,10 @@ function tablesIn(base64: string): readonly UrlTable[] {
 
 function planned(
   { siteRecords }: FeatureNeeds,
-  { collection, file, ...defaults }: Static<typeof ImportInput>,
+  { collection, file, encoding, ...defaults }: Static<typeof ImportInput>,
   { caller }: Call,
 ) {
-  const tables = tablesIn(file);
+  const tables = tablesIn(file, encoding);
   const isOnlyHeader = ({ headings, rows }: UrlTable) => headings.length > 0 && rows.length === 0;
   if (!tables.some((table) => table.urlColumn !== undefined || isOnlyHeader(table)))
     throw refusal("the list has no web addresses: put them in a column with the heading URL");

@@ -12,6 +12,7 @@ import { hiddenFields, inputField, linesField, selectField } from "../../../../w
 import { type Html, html, type Part } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf, unsavedInputGuard } from "../../../../web/ui/layout.ts";
+import { openedField } from "../../../../web/ui/opened-form.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
 import { NOTES_PATH, notesPath } from "../../../read/site-list/paths.ts";
 import { SITE_TEXTS, shownAddress } from "../../../read/site-list/site-items.ts";
@@ -34,6 +35,7 @@ export interface SiteForm extends StaffPlace {
   readonly status: SiteStatus | undefined;
   readonly runs: readonly ShownRun[];
   readonly values: Cells;
+  readonly stored: Cells & { readonly state: string };
   /**
    * Who has set the site's public fields (`sites`) and its private fields (`siteCare`), such as a user, the configuration file
    * or the operator. The form can edit only what a user has set. `undefined` for a group of fields that is not saved yet.
@@ -61,7 +63,7 @@ export function siteFormPage(page: SiteForm, language: Language): string {
   const reset = html`<button class="minor" name="do" value="reset" formaction="${NOTES_PATH}${REVIEW}">${notes.reset}</button>`;
   const main = html`<nav class="site-trail" aria-label="${site.path}"><a href="${notesPath(collection)}">← ${t.card.title}</a></nav>
 <h1 class="site-evidence">${title}</h1>${record.title && html`<p class="facts site-evidence">${shownAddress(record)}</p>`}${refusalNotice(page, language)}${isSinglePage(record.address) ? html`<p>${t.singlePage.note}</p>` : undefined}${trialSection(page.trial, page.formToken, language)}${status && stateSection(page, status, language)}${runsSection(record, page.runs, language)}
-<form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path })}
+<form method="post" action="${NOTES_PATH}">${formTokenField(page.formToken)}${hiddenFields({ collection, host: record.host, path: record.path, state: page.stored.state })}${openedField(page.stored)}
 ${part("sites", t.form.public, publicFields(page, language))}${part("siteCare", t.form.private, privateFields(page, language))}
 <p class="actions"><button name="do" value="save">${notes.save}</button>${owners.sites === "user" && record.path === undefined ? reset : undefined}</p></form>${unsavedInputGuard(language)}`;
   return pageOf({ language, title, main, query: "" });

@@ -1,9 +1,12 @@
 /** The routes to which the form of one site posts. */
+
 import Type from "typebox";
 import { typedHost } from "../../../../model/input/typed-host.ts";
 import { contributorIn } from "../../../../web/requests/declarations.ts";
 import { invalidField, refusalOf } from "../../../../web/requests/entry-forms.ts";
+import { keepOthersChanges } from "../../../../web/requests/others-changes.ts";
 import { formRoute } from "../../../../web/requests/page-routes.ts";
+import { HttpProblem } from "../../../../web/responses/problem.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { callsOf } from "../../../calls.ts";
 import { REVIEW } from "../../../curate/change-previews/pages.ts";
@@ -16,7 +19,7 @@ import { SITE_RECORD_OPERATIONS } from "../records/operations.ts";
 import { COLUMNS, patchOf, siteUrlOf } from "./cells.ts";
 import { tablePath } from "./paths.ts";
 
-import { formValuesOf, recordAt, sendForm } from "./send-record.ts";
+import { recordAt, sendForm, storedValuesOf } from "./send-record.ts";
 
 const { call, previewCall } = callsOf({ ...SITE_OPERATIONS, ...SITE_RECORD_OPERATIONS });
 
@@ -30,6 +33,7 @@ const Form = Type.Object({
   collection: CollectionName,
   host: Address,
   path: Type.Optional(Address),
+  state: Type.Optional(Type.String()),
   trial: Type.Optional(Type.String()),
   do: Type.Optional(Type.Enum(["save", "reset"])),
 });
@@ -44,16 +48,19 @@ export const siteFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
   });
 
   app.post(NOTES_PATH, formRoute(WRITING, { body: Form }), async (request, reply) => {
-    const { collection, host, path = "", do: action, trial, ...typed } = request.body;
+    const { collection, host, path = "", do: action, state } = request.body;
     const record = recordAt(options, collection, typedHost(host) + path);
     if (typeof record === "string") throw invalidField("sites", "/host", record);
+    const shown = options.siteRecords.shownTo(options.callerOf(request), record);
+    const stored = storedValuesOf(options, shown);
+    // Saving would add it again, and without its trial.
+    if (state !== undefined && state !== stored.state && stored.state === "not listed")
+      throw new HttpProblem("form-conflict", "the site has been removed, or its address has been changed");
+    if (action !== "reset") keepOthersChanges(request.body, stored);
+    const { trial, ...typed }: Readonly<Record<string, string>> = request.body;
     const refusal = await refusalOf(request, async () => {
       if (action === "reset") return call(options, request, "site-reset", { collection, host });
-      const patch = patchOf(
-        typed,
-        formValuesOf(options.siteRecords.shownTo(options.callerOf(request), record)),
-        siteUrlOf(record),
-      );
+      const patch = patchOf(typed, stored, siteUrlOf(record));
       if (typeof patch === "string") throw invalidField("sites", "", patch);
       return call(options, request, "site-record-change", {
         collection,

@@ -1,7 +1,9 @@
 /** The schemas of the table of sites and of its import. */
+
 import Type, { type Static } from "typebox";
 import type { CrawlObstacle } from "../../../../collect/crawl/crawl-service.ts";
 import type { ValueOf } from "../../../../contract/schemas/schema-fields.ts";
+import { ENCODING } from "../../../../contract/settings/fields.ts";
 import { SITE_FREQUENCIES } from "../../../../contract/settings/site-care.ts";
 import { ContinuationSchema } from "../../../../contract/settings/sites.ts";
 import { SiteStatusSchema } from "../../../../model/sites/site-status.ts";
@@ -60,6 +62,7 @@ export type SiteTable = Static<typeof SiteTableSchema>;
 export const ImportInput = Type.Object({
   collection: TypedName,
   file: Type.String({ description: "CSV or XLSX of up to 16 MiB, in base64" }),
+  encoding: Type.Optional(Type.String(ENCODING)),
   frequency: Type.Optional(frequency("For new sites whose row has none. Default: `never`")),
   privateNetworks: Type.Optional(
     Type.Boolean({ description: "New sites may be in private networks. Only for administrators" }),
@@ -75,6 +78,9 @@ const ImportedRowSchema = Type.Object({
   address: Type.String({ description: "The site, or else the text of the row" }),
   result: Type.Enum(["added", "changed", "invalid"], { type: "string" }),
   problem: Type.Optional(Type.String({ description: "Why the row is invalid" })),
+  isOnTrial: Type.Optional(
+    Type.Boolean({ description: "Readers see nothing of the new site until its trial is kept" }),
+  ),
   changes: Type.Array(Type.Object({ field: FieldName, from: Type.String(), to: Type.String() })),
 });
 export type ImportedRow = ValueOf<typeof ImportedRowSchema>;
@@ -84,9 +90,17 @@ export const ImportReportSchema = Type.Object({
   changed: count("Sites with a new value"),
   unchanged: count("Sites that have these values already"),
   invalid: count("Rows that cannot be imported"),
-  columns: Type.Array(Type.Object({ name: Type.String(), field: Type.Optional(FieldName) }), {
-    description: "A column without `field` is ignored",
-  }),
+  markedPrivate: Type.Optional(count("New sites that go on trial, because the list marks them as private")),
+  columns: Type.Array(
+    Type.Object({
+      name: Type.String(),
+      field: Type.Optional(FieldName),
+      marks: Type.Optional(Type.Enum(["private", "inactive"])),
+    }),
+    {
+      description: "A column without `field` and `marks` is ignored",
+    },
+  ),
   ignoredSheets: Type.Array(Type.String(), { description: "Sheets that are hidden, or have no addresses" }),
   rows: Type.Array(ImportedRowSchema, { description: "All but the unchanged ones" }),
 });

@@ -16,7 +16,16 @@ import { placeOf } from "./staff-place.ts";
 /**
  * The texts for the inputs of a site's form. Unlike a CSV export, the form shows the start page even if it is the default one.
  */
-export const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
+const formValuesOf = (record: SiteRecord): Cells => ({ ...cellsOf(record), startPage: startUrlOf(record) });
+
+/** `state` is a hidden field, which tells whether the site has been added, removed or kept since the form was opened. */
+export function storedValuesOf({ siteRecords }: FeatureNeeds, record: SiteRecord): Cells & { readonly state: string } {
+  const isListed = siteRecords.get(record.collection, record) !== undefined;
+  return {
+    ...formValuesOf(record),
+    state: record.isOnTrial === true ? "on trial" : isListed ? "listed" : "not listed",
+  };
+}
 
 /**
  * Looks up the record of the site whose address the user has typed.
@@ -52,6 +61,7 @@ export async function sendForm(
     trial,
     runs: await shownRuns(options, reply.request, record, status, trial),
     values: { ...formValuesOf(shown), ...typed },
+    stored: storedValuesOf(options, shown),
     asksForTrial: typed.trial !== undefined,
     isAdministrator: hasRole(callerOf(reply.request), "administrator"),
   };

@@ -1,0 +1,49 @@
+/**
+ * Removes the entries of users that objects in Kubernetes have replaced, as after an export. Otherwise a role or a peer
+ * would apply again when its object is deleted. Collections, crawls and invited peers have their own hand-overs.
+ */
+import type { ArchiveServices } from "../../archive/archive.ts";
+import { editOf } from "../../archive/settings/user-entries.ts";
+import type { Component } from "../../platform/lifecycle/component.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
+import { Scheduler } from "../../platform/scheduling/scheduler.ts";
+
+interface ReplacedEntriesParts {
+  readonly services: Pick<ArchiveServices, "settings" | "edits" | "invitationStore">;
+  /** The node ids of this archive, whose own entry has its name and region. */
+  readonly ownIds: () => readonly string[];
+  readonly logger: Pick<Logger, "warn">;
+}
+
+const KINDS = ["roles", "peers", "policies", "otherArchives", "watches"] as const;
+const RETRY_MS = 30_000;
+
+export function removeReplacedEntries({ services, ownIds, logger }: ReplacedEntriesParts): Component {
+  const { settings, edits, invitationStore } = services;
+  const scheduler = new Scheduler({
+    schedule: {},
+    run: async () => {
+      const kept = new Set<string>([...ownIds(), ...invitationStore.marks.map(({ nodeId }) => nodeId)]);
+      const removals = KINDS.flatMap((kind) =>
+        [...(settings.of("user", kind)?.keys() ?? [])]
+          .filter((key) => settings.get(kind, key)?.owner === "operator" && !(kind === "peers" && kept.has(key)))
+          .map((key) => editOf(kind, key, null, "operator")),
+      );
+      if (removals.length > 0) await edits.write(...removals);
+      return undefined;
+    },
+    onError: (err) => {
+      logger.warn({ err }, "could not remove the entries that objects have replaced; will retry");
+      return RETRY_MS;
+    },
+  });
+  return {
+    name: "replaced entries",
+    start: async () => {
+      for (const kind of KINDS) settings.onChange(kind, () => scheduler.runNow());
+      scheduler.runNow();
+      scheduler.start();
+    },
+    stop: () => scheduler.stop(new DOMException("the node is stopping", "AbortError")),
+  };
+}
