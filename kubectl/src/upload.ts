@@ -17,8 +17,8 @@ interface UploadedFile {
 export async function upload(cluster: Cluster, { archive: name, rest, operands }: CommandLine): Promise<number> {
   const archive = await cluster.get("archivenode", name);
   const [first] = (archive.spec?.["collections"] ?? []) as readonly { readonly name: string }[];
-  const args = [`--collection=${first?.name ?? "default"}`, ...rest];
-  const collection = String(parseArgs({ args, options: OPTIONS, strict: false }).values.collection);
+  const args = first === undefined || first.name === "default" ? [...rest] : [`--collection=${first.name}`, ...rest];
+  const collection = String(parseArgs({ args, options: OPTIONS, strict: false }).values.collection ?? "default");
   for (const file of operands) await checkFile(file);
   const textOf = (data: unknown): string => `${uploadText(data as UploadedFile)} in ${collection}`;
   const outcome = await tryLocally(cluster, { archive, args: ["upload", ...args], textOf });

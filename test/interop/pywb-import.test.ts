@@ -53,7 +53,7 @@ let [folder, config, theirs, ours] = ["", "", "", ""];
 let node: ArchiveNodeProcess;
 
 const importPywb = (...options: readonly string[]) =>
-  runCommandInProcess("import", "pywb", folder, "--config", config, ...options);
+  runCommandInProcess("import", "pywb", folder, "--config", config, "--access", "Public", ...options);
 
 /** The label in the body of a capture; none if it is refused. */
 async function captureAt(url: string, headers: Record<string, string> = {}): Promise<string> {

@@ -88,9 +88,7 @@ function exportPolicy(draft: Draft, setting: Valued<"policies">, known: readonly
       deadline: durationOf(deadlineSeconds),
     }),
   };
-  const notes = [
-    "Keep this name: it overrides the archive's policy with the same name, which applies again while this is suspended.",
-  ];
+  const notes = ["Keep this name: it replaces the archive's policy with the same name."];
   addPolicy(draft, setting, { name, spec, notes });
 }
 

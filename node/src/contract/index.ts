@@ -82,6 +82,7 @@ export {
   type WithCaptureOptions,
 } from "./settings/capture-options.ts";
 export * from "./settings/collections.ts";
+export { closedForNow } from "./settings/collections.ts";
 export * from "./settings/crawl-fields.ts";
 export * from "./settings/crawl-patterns.ts";
 export * from "./settings/crawls.ts";

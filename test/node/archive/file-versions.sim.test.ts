@@ -54,7 +54,11 @@ test("a peer's request for a replaced file is accepted only once the longer one 
 
 test("a shorter file that stays beside the longer one goes into the trash with it, and is not withdrawn without it", async () => {
   const preview = ({ sha256: hash }: SampleFile) =>
-    library.api.send("POST", `${OPERATIONS_PATH}/withdraw${PREVIEW_SUFFIX}`, { collection: "papers", hash });
+    library.api.send("POST", `${OPERATIONS_PATH}/withdraw${PREVIEW_SUFFIX}`, {
+      collection: "papers",
+      hash,
+      erase: true,
+    });
   await library.until("the refusal", async () => (await preview(uploaded)).status === 409);
   expect((await library.api.withdraw(uploaded.sha256, "papers")).status).toBe(409);
   expect((await preview(uploadedLong)).text).toContain('"files":2');

@@ -198,3 +198,15 @@ test(
   },
   DEADLINE_MS,
 );
+
+test("the withdrawal of a site with a query hides its pages whatever their other parameters are called", async () => {
+  await using dir = await tempDir("withdrawn-site");
+  await using archive = await openFolder(dir.path);
+  const own = ["id=7", "action=print&id=7", "a=1&b=2&id=7&z=3", "id=7&page=2"];
+  const others = ["id=70", "action=print&id=8", "action=print&id=70"];
+  const urlOf = (query: string) => `http://town.example/club.php?${query}`;
+  await archive.upload(gzipEach([...own, ...others].map((query) => page(urlOf(query), 2020, "club"))));
+  await archive.send("POST", PAGES, { address: "site://town.example/club.php?id=7*", reason: "request" });
+  const shown = (await archive.cdx("http://town.example/*")).map((line) => /php\?(\S+)/.exec(line)?.[1]);
+  expect(shown.toSorted()).toEqual(others.toSorted());
+});

@@ -33,6 +33,14 @@ describe.skipIf(!hasBrowser())("steps", { timeout: 300_000 }, () => {
     await expect.poll(found, { timeout: 30_000 }).toContain("Herbarium");
   });
 
+  test("that type a password count as a login, and cannot do so unnoticed", async () => {
+    await using site = await startWebsite({
+      "/": '<form action="/in"><input type="password" name="key" id="k"></form>',
+    });
+    expect((await crawl(`${site.url}/`, 'type "x" into input[type=password]')).stderr).toContain("--publish");
+    expect((await crawl(`${site.url}/`, 'type "x" into #k')).stderr).toContain("(type into #k (");
+  });
+
   test("choose from a select by label or value, also if it is hidden", async () => {
     const list = (id: string, style = "") =>
       `<select id="${id}" style="${style}" onchange="fetch('/${id}/' + value)"><option>All<option value="f">Ferns<option value="m">Mosses</select>`;

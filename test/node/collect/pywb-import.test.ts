@@ -1,5 +1,6 @@
 /** What `archive-node import pywb` writes for installations that are unusual or broken. `test/interop` compares with pywb. */
 
+import { existsSync } from "node:fs";
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -32,7 +33,8 @@ async function installation(files: Files) {
   await writeFiles(folder, files);
   const run = (...options: readonly string[]) => runCommandInProcess("import", "pywb", folder, ...options);
   const imported = async (...options: readonly string[]) => {
-    const result = await run("--config", file, ...options);
+    const opened = existsSync(file) || options.includes("--access") ? [] : ["--access", "Public"];
+    const result = await run("--config", file, ...opened, ...options);
     const { config, invalidEntry, unknown } = await readConfigFile(file, "/data");
     expect({ invalidEntry, unknown }).toEqual({ invalidEntry: undefined, unknown: [] });
     return { ...result, collections: config?.collections ?? [], sources: config?.sources ?? [] };
@@ -271,7 +273,8 @@ test("a manifest names the claim, with the paths of pywb's container", async () 
     "--pywb-path",
     "/webarchive",
   );
-  expect(stderr).toContain("Collection no: Public");
+  expect(stderr).toContain("Collection no: Private");
+  expect(stderr).toContain("--access Public opens it");
   expect((parse(stdout, { version: "1.1" }) as { spec: object }).spec).toMatchObject({
     collections: [{ name: "no", embargo: "720h" }],
     ingest: [{ collection: "no", inPlace: true, volume: { claimName: "pywb", path: "own/archive" } }],

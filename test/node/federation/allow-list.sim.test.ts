@@ -68,6 +68,8 @@ test("a discovered archive that has changed its key is reported with its former 
   const { keys, token: accessTokenFile } = localFiles(peer.dataDir);
   const moved = await rotateIdentityKey(keys, new Date());
   await ensureLocalIdentity({ keys, accessTokenFile }, new Date());
+  // The running peer reads its new key. A seed that has answered with the old one is not asked again soon.
+  await world.pass("1m");
   await using archive = await operatedArchive(1);
   const member = archive.members[0] as OperatedMember;
   await archive.trust([]);

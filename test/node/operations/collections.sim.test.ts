@@ -95,7 +95,7 @@ test("a token can do what its role can do in the browser", async () => {
   const description = { title: "Own", isSilent: true };
   expect((await call("GET", "collections/own")).json).toMatchObject({ access: "Federation", description });
 
-  const file = { collection: "own", hash: "a".repeat(64), reason: "law", askPeers: true };
+  const file = { collection: "own", hash: "a".repeat(64), erase: true, reason: "law", askPeers: true };
   expect((await call("POST", "operations/withdraw", file, administrator)).status).toBe(403);
   expect((await call("POST", "operations/withdraw", file)).json["code"]).toBe("blob-unknown");
   const unknown = await call("POST", "operations/withdraw", { ...file, collection: "unused" });

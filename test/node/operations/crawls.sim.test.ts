@@ -119,7 +119,7 @@ test("a token can start no crawl that the form would refuse", async () => {
 test("neither results nor the audit log have the secrets of a crawl", async () => {
   const proxy = { url: site.url.replace("//", "//ada:hunter2@") };
   const credentials = { [site.url]: "ada:hunter2" };
-  const created = await asAdministrator("POST crawls", { seed: site.url, schedule, proxy, credentials });
+  const created = await asAdministrator("POST crawls", { seed: site.url, schedule, proxy, credentials, publish: true });
   expect(created.body.settings.proxy).toEqual({ url: site.url, username: "ada" });
   const { text } = await asAdministrator("GET crawls");
   expect(text).toContain('"declared"');

@@ -45,7 +45,8 @@ function argumentsOf(name: string, command: Command): readonly string[] {
   const required = optionsOf(command).flatMap(({ term, isRequired }) =>
     isRequired ? term.replace(/ .*/, `=${ID}`) : [],
   );
-  return [...name.split(" "), ...(command.operands ?? []).map(() => ID), ...required];
+  const choice = name === "withdraw" ? ["--trash"] : [];
+  return [...name.split(" "), ...(command.operands ?? []).map(() => ID), ...required, ...choice];
 }
 
 /** Only one action of `campaign-change` has a preview. */

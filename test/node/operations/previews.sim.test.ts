@@ -267,7 +267,8 @@ test("a holder sees first what its own rules hide, and what a consent in advance
   expect([await save("/mirror/review", { exclude }), await holder.shows("own", exclude)]).toEqual([200, true]);
   expect([await save("/mirror", { exclude }), await holder.shows("own", exclude)]).toEqual([303, false]);
   expect(await save("/mirror/review", { exclude })).toBe(303);
-  expect(shownBy(await preview("mirror-set", mirror, holder))).toEqual({ everyone: 1 });
+  expect(shownBy(await preview("mirror-set", mirror, holder))).toEqual({});
+  expect(shownBy(await preview("mirror-set", { ...mirror, rules: {} }, holder))).toEqual({ everyone: 1 });
 
   await owner.place.ask("collection-save", { name: "own", exclude: urls.slice(0, 2) });
   await holder.until("the page to be hidden", async () => !(await holder.shows("own", urls[1])));
@@ -278,8 +279,8 @@ test("a holder sees first what its own rules hide, and what a consent in advance
     ({ kind }) => kind === "consent-opening",
   );
   expect(await user.send("/peers", "/_decisions/review", { id: decision?.id ?? "", choice: "accept" })).toBe(200);
-  expect(shownBy(await preview("mirror-set", mirror, holder))).toEqual({});
-  expect(shownBy(await preview("mirror-set", { ...mirror, consent: { opening: true } }, holder))).toEqual({
+  expect(shownBy(await preview("mirror-set", { ...mirror, rules: {} }, holder))).toEqual({});
+  expect(shownBy(await preview("mirror-set", { ...mirror, rules: {}, consent: { opening: true } }, holder))).toEqual({
     everyone: 2,
   });
 

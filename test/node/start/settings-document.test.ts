@@ -207,6 +207,21 @@ test("a Crawl object reports why its entry has no effect, and the archive report
   expect((await primary.until("a status", () => true)).settings?.problems).toEqual([]);
 });
 
+test("an exported role does not return when it is deleted, and an exported site still continues at another", async () => {
+  const { place } = primary;
+  const [collection, role] = ["news", { group: "staff", role: "administrator" }] as const;
+  const site = { address: "old.example", title: "Old", continuesAt: { address: "new.example" } };
+  await place.ask("login-role-add", role);
+  await place.ask("site-record-change", { collection, sites: [site] });
+  const sites = [{ collection, host: "old.example", title: "Declared" }];
+  await put(primary, ADMIN_PATHS.settings, documentOf(8, { roles: [role], sites }));
+  const [record] = await place.ask("site-record-list", { collection, address: site.address });
+  expect(record).toMatchObject({ title: "Declared", continuesAt: { address: "new.example/" } });
+  await replacePrimary();
+  await put(primary, ADMIN_PATHS.settings, documentOf(9, { sites: [] }));
+  expect(JSON.stringify(await place.ask("login-role-list", {}))).not.toContain("staff");
+});
+
 test("the document of an earlier archive with this volume does not count, and the log level is that of the document", async () => {
   await mount(documentOf(1, { collections: [{ ...NEWS, access: "Private" }] }, { uid: "second", logLevel: "debug" }));
   await replacePrimary();

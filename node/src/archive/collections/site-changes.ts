@@ -27,6 +27,8 @@ export interface SiteChange {
   readonly set: SitePatch;
   /** `true` adds a new site as a trial, and does nothing to a listed one. `false` publishes a site that is on trial. */
   readonly isOnTrial?: boolean | undefined;
+  /** Applies to a site that is on trial afterwards. */
+  readonly isHeld?: boolean | undefined;
 }
 
 export interface SiteEffect {
@@ -47,7 +49,7 @@ const FIELDS = [...PUBLIC_SITE_FIELDS, ...PRIVATE_SITE_FIELDS];
 
 export function effectOf(
   collection: string,
-  { site, set, isOnTrial }: SiteChange,
+  { site, set, isOnTrial, isHeld }: SiteChange,
   before: SiteRecord | undefined,
   now: Date,
 ): SiteEffect {
@@ -73,9 +75,10 @@ export function effectOf(
     .map((field) => [field, storedAs(field, wanted[field])] as const)
     .filter(([field, value]) => !isDeepStrictEqual(value, storedAs(field, before?.[field])));
   const staysOnTrial = before === undefined ? isOnTrial === true : before.isOnTrial === true && isOnTrial !== false;
+  const trial = { isOnTrial: staysOnTrial || undefined, isHeld: staysOnTrial ? (isHeld ?? before?.isHeld) : undefined };
   return {
     before,
-    after: defined({ ...base, ...Object.fromEntries(values), isOnTrial: staysOnTrial || undefined }) as SiteRecord,
+    after: defined({ ...base, ...Object.fromEntries(values), ...trial }) as SiteRecord,
     changed: values.map(([field]) => field),
   };
 }
@@ -123,6 +126,7 @@ export function joinedRecord(note: SiteSetting | undefined, care: SiteCareSettin
   if (care?.draft === undefined) return record;
   return Object.assign(record, partOf({ ...care.draft, ...partOf(site, []) }, PUBLIC_SITE_FIELDS), {
     isOnTrial: true as const,
+    ...(care.isHeld === true && { isHeld: true }),
   });
 }
 
@@ -137,11 +141,13 @@ export interface SitePart {
  * peers can find it.
  */
 export function changedParts({ before, after, changed }: SiteEffect): readonly SitePart[] {
-  const isNew = before === undefined || before.isOnTrial !== after.isOnTrial;
+  const isNew = before === undefined || before.isOnTrial !== after.isOnTrial || before.isHeld !== after.isHeld;
   const touches = (fields: readonly SiteField[]) => isNew || changed.some((one) => fields.includes(one));
   if (after.isOnTrial === true) {
     const { collection: _collection, host: _host, path: _path, ...draft } = partOf(after, PUBLIC_SITE_FIELDS);
-    return touches(FIELDS) ? [{ kind: "siteCare", value: { ...partOf(after, CARE_MEMBERS), draft } }] : [];
+    return touches(FIELDS)
+      ? [{ kind: "siteCare", value: { ...partOf(after, [...CARE_MEMBERS, "isHeld"]), draft } }]
+      : [];
   }
   const parts: SitePart[] = [];
   if (touches(PUBLIC_SITE_FIELDS)) parts.push({ kind: "sites", value: partOf(after, PUBLIC_SITE_FIELDS) });

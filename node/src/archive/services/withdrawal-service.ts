@@ -44,6 +44,8 @@ export interface PageWithdrawalService
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */
   covered(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
+  /** The further addresses that the withdrawal of a site with a query needs. */
+  variantsOf(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;
   /** The attached records that are hidden with some ranges, for holders that can only hide addresses. */
   attachedRanges(input: AttachedInput, signal: AbortSignal): Promise<readonly HiddenCaptures[]>;
   /** Those of the files that have attached records of hidden captures. */

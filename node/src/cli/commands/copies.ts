@@ -38,7 +38,7 @@ export const COMMANDS: Commands = {
   }),
   "copies verify": archiveCommand({
     description:
-      "Asks all holders to check their copies of a collection, and shows the progress. Exits with 1 unless all of them finish and find no damage.",
+      "Asks all holders to check their copies of a collection, and shows the progress. Exits with 1 unless all of them finish, find no damage, and no file has too few copies.",
     operands: ["COLLECTION"],
     options: { "--detach": "Return once the holders have been asked." },
     isInterruptible: true,
@@ -57,10 +57,16 @@ export const COMMANDS: Commands = {
         holders = await read();
       }
       const asked = holders.filter(isAsked);
-      await show({ ...receipt, holders: asked }, verificationText(asked));
+      const { summary } = await call("copies-show", { collection });
+      const isAtRisk = !detach && (summary.filesAtRisk ?? 0) > 0;
+      if (isAtRisk)
+        warn(`${summary.filesAtRisk} files have too few copies: list them with copies ${collection} --at-risk`);
+      await show({ ...receipt, holders: asked }, verificationText(asked, summary.files));
       const isIntact = ({ verification }: CopyHolder) =>
         verification?.state === "done" && verification.damagedFiles === 0;
-      return receipt.skipped.length === 0 && (detach || asked.every(isIntact)) ? EXIT_CODES.ok : EXIT_CODES.damaged;
+      return receipt.skipped.length === 0 && !isAtRisk && (detach || asked.every(isIntact))
+        ? EXIT_CODES.ok
+        : EXIT_CODES.damaged;
     },
   }),
   "copies fetch": archiveCommand({

@@ -99,12 +99,14 @@ function indexTable(indexes: readonly CopyIndex[]): string {
   });
 }
 
-export function verificationText(holders: readonly CopyHolder[]): string {
+/** @param files - of the whole collection */
+export function verificationText(holders: readonly CopyHolder[], files = 0): string {
   return tableOf(holders, {
     HOLDER: holderName,
     VERIFICATION: ({ state, verification }) => (state === "unreachable" ? state : known(verification?.state)),
     CHECKED: ({ verification: run }) => run && `${run.checked.files} of ${run.total.files}`,
     "MISSING OR DAMAGED": ({ verification }) => verification?.damagedFiles,
+    "NOT COPIED": ({ claimed }) => Math.max(0, files - claimed.files),
   });
 }
 

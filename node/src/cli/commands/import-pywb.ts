@@ -53,7 +53,7 @@ const IMPORT_PYWB = {
     "--data DIR":
       "The data folder of the running archive. The import then refuses to replace its mirrors or the restricted collections that users manage.",
     "--access LEVEL":
-      "`Public`, `Federation` or `Private`. Default: `Public`, or the stricter level that a collection has already.",
+      "`Public`, `Federation` or `Private`. Default: the level that a collection has already, otherwise `Private`.",
     "--all-files":
       "Also publish files that no local index of pywb names, and remote ones, which are not compared with it.",
     "--user NAME...": "Adds a private collection with the rules for this user of pywb.",

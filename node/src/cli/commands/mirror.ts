@@ -100,7 +100,7 @@ export const COMMANDS: Commands = {
         throw badUsage(`the mirror ${name} was removed; add it again with archive-node mirror add`);
       // The node derives these from its groups and campaigns.
       const { placed: _placed, participation: _participation, ...setting } = entry.value;
-      await call("mirror-set", changed(setting, givenFields(options)));
+      await call("mirror-set", { rules: {}, ...changed(setting, givenFields(options)) });
       return say(`mirror ${name} changed`);
     },
   }),

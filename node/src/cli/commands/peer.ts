@@ -137,7 +137,7 @@ export const COMMANDS: Commands = {
   }),
   "peer remove": archiveCommand({
     hasPreview: true,
-    description: "Removes a peer, with its name and its block.",
+    description: "Removes a peer, with its name. A block stays.",
     operands: ["PEER"],
     run: ({ peer }, io) => changePeer(io, "peer-remove", peer),
   }),

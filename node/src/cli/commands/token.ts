@@ -48,10 +48,12 @@ export const COMMANDS: Commands = {
     description: "Revokes a personal token and those created with it, and ends their logins. Needs a running node.",
     operands: ["ID"],
     run: async ({ id }, { call, say }) => {
-      const { alsoRevoked, scheduledCrawls = [], scheduledSitesIn = [] } = await call("token-revoke", { id });
+      const { alsoRevoked, scheduledCrawls, scheduledSitesIn } = await call("token-revoke", { id });
       const others = (alsoRevoked ?? []).map((one) => `\ntoken ${one.id} revoked with it: ${JSON.stringify(one.name)}`);
-      const crawls = scheduledCrawls.map((crawl) => `\nthe scheduled crawl ${crawl}, which it saved, goes on`);
-      const sites = scheduledSitesIn.map((name) => `\nthe scheduled sites that it saved in ${name} are still crawled`);
+      const crawls = (scheduledCrawls ?? []).map((crawl) => `\nthe scheduled crawl ${crawl}, which it saved, goes on`);
+      const sites = (scheduledSitesIn ?? []).map(
+        (name) => `\nthe scheduled sites that it saved in ${name} are still crawled`,
+      );
       return say(`token ${id} revoked${[...others, ...crawls, ...sites].join("")}`);
     },
   }),

@@ -18,13 +18,17 @@ const change = (action: keyof typeof DONE, description: string) =>
     operands: ["[NAME...]"],
     options: {
       ...COLLECTION,
-      "--state STATE": "Instead of names: the trials that have ended with this state, such as `fine`, or `any`.",
+      "--state STATE":
+        "Instead of names: the trials that have ended with this state, such as `fine`, or `any`. Those that are private or behind a login are kept only by name.",
     },
     run: async ({ collection = "default", name: typed, state: wanted }, { call, show }) => {
       const state = wanted === undefined ? undefined : oneOf("--state", [...SITE_STATES, "any"] as const, wanted);
       if ((state === undefined) === (typed.length === 0)) throw badUsage("give either names or --state");
       const { trials } = state === undefined ? { trials: [] } : await call("trial-list", { collection });
-      const ended = trials.filter((one) => one.stage === "ready" && (state === "any" || one.state === state));
+      const ended = trials.filter(
+        (one) =>
+          !(one.isHeld && action === "keep") && one.stage === "ready" && (state === "any" || one.state === state),
+      );
       const names = [...typed, ...ended.map(({ id, name }) => id ?? name)];
       if (names.length === 0) return show({ done: [], refused: [] }, "no trial has ended with this state");
       const outcome = await call(`trial-${action}`, { collection, names });
@@ -42,7 +46,7 @@ export const COMMANDS: Commands = {
       const result = await call("trial-list", { collection });
       const table = tableOf(result.trials, {
         NAME: ({ name }) => printable(name),
-        STAGE: "stage",
+        STAGE: ({ stage, isHeld }) => (isHeld ? `${stage} (private)` : stage),
         STATE: ({ state = "-", cause }) => (cause === undefined ? state : `${state} (${cause})`),
         PAGES: "pages",
         "WAITS UNTIL": ({ expiresMs }) => (expiresMs ? new Date(expiresMs).toISOString().slice(0, 10) : "-"),

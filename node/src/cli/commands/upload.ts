@@ -8,6 +8,7 @@ import type { Client } from "../../client/client.ts";
 import { ArchiveError } from "../../client/errors.ts";
 import type { UploadResult, UploadSource } from "../../client/upload.ts";
 import { messageOf } from "../../contract/coded-error.ts";
+import { unnamedCollectionProblem } from "../../contract/collections/default-choice.ts";
 import { EXIT_CODES } from "../../contract/config/exit-codes.ts";
 import { withAgainOption } from "../../contract/message-phrases.ts";
 import type { Operations } from "../../features/operations.ts";
@@ -39,13 +40,18 @@ export const COMMANDS: Commands = {
       "Adds WARC, ARC and WACZ files to a collection. It resumes after a broken connection, and when it is run again. Needs a running node. Exits with 1 if a file is rejected or damaged. With `--json`, it prints one line for each file.",
     operands: ["FILE..."],
     options: {
-      "--collection NAME": "Default: `default`.",
+      "--collection NAME": "Default: `default`, unless that is public and another collection is not.",
       "--again": "Accept a file even if it was withdrawn; for administrators.",
     },
     isInterruptible: true,
-    run: async ({ file: files, collection = "default", again }, io) => {
+    run: async ({ file: files, collection, again }, io) => {
       for (const file of files) await checkFile(file);
-      const destination = { client: await clientFor(await serverOf(io.target())), collection, again };
+      const client = await clientFor(await serverOf(io.target()));
+      const problem =
+        collection === undefined &&
+        unnamedCollectionProblem("default", await client.call("collection-list-readable", {}));
+      if (problem) throw badUsage(problem);
+      const destination = { client, collection: collection ?? "default", again };
       let failed = 0;
       for (const file of files) if (!(await uploadAndReport(file, destination, io))) failed += 1;
       return failed === 0 ? EXIT_CODES.ok : EXIT_CODES.damaged;

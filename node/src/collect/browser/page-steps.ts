@@ -1,7 +1,8 @@
 /** Runs the configured steps of a page, on the live site and in its replay. */
+
 import { hash } from "node:crypto";
-import type { Page } from "playwright-core";
-import { stepName } from "../../contract/reports/step-texts.ts";
+import type { Locator, Page } from "playwright-core";
+import { stepName, typesPassword } from "../../contract/reports/step-texts.ts";
 import type { CrawlSteps, PageStep } from "../../contract/settings/crawls.ts";
 import { mergedReading, type PageReading, readPage } from "./page-reading.ts";
 
@@ -76,15 +77,26 @@ async function runStep(page: Page, step: PageStep, budget: number): Promise<Outc
     if ("wait" in step) await element.waitFor(options);
     else if ((await element.count()) === 0) return "missing";
     else if ("click" in step) await element.click(options);
-    // Sites hide a list behind a styled copy of it, so it need not be visible.
-    else if ((await element.and(page.locator("select")).count()) > 0)
-      await element.selectOption(step.type, { ...options, force: true });
-    else await element.fill(step.type, options);
+    else return await enter(page, element, step, options);
     return "done";
   } catch (error) {
     if (page.isClosed()) throw error;
     return error instanceof Error && error.name === "TimeoutError" ? "timeout" : "failed";
   }
+}
+
+async function enter(
+  page: Page,
+  element: Locator,
+  step: Extract<PageStep, { readonly into: string }>,
+  options: { readonly timeout: number },
+): Promise<Outcome> {
+  const is = async (selector: string) => (await element.and(page.locator(selector)).count()) > 0;
+  // Sites hide a list behind a styled copy of it, so it need not be visible.
+  if (await is("select")) await element.selectOption(step.type, { ...options, force: true });
+  else if (!typesPassword(step) && (await is("[type=password i]"))) return "failed";
+  else await element.fill(step.type, options);
+  return "done";
 }
 
 function selectorOf(step: PageStep): string {

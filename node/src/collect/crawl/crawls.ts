@@ -88,10 +88,9 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     settings.list("collections").flatMap(({ name, mirror }) => (mirror === undefined ? name : []));
   const isPrivate = (name: string): boolean => {
     const entry = settings.get("collections", name)?.value;
-    const ofOwner = services.mirrorStates.all.get(name)?.rules;
-    return (
-      (entry?.mirror === undefined ? entry && services.collectionList.asWritten(entry) : ofOwner)?.access === "Private"
-    );
+    if (entry?.mirror !== undefined) return services.mirrorStates.all.get(name)?.rules?.access === "Private";
+    const written = entry && services.collectionList.asWritten(entry);
+    return written?.access === "Private" && written.hasMistake !== true;
   };
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     isPrivate,

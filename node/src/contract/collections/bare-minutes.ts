@@ -12,7 +12,7 @@ export const hasBareMinutes = (age: string): boolean => /\d ?m(?![a-z])/.test(ag
 export function bareMinutesIn({ embargo, visibilityRules }: TypedAges): string | undefined {
   const options = [visibilityRules ?? []].flat().flatMap((rule) => String(rule).trim().split(/\s+/).slice(2));
   const ages = options.flatMap((option) => /^(?:newer|older)=(.*)/.exec(option)?.[1] ?? []);
-  return [String(embargo ?? ""), ...ages].find(hasBareMinutes);
+  return [typeof embargo === "string" ? embargo : "", ...ages].find(hasBareMinutes);
 }
 
 /** It suggests days and seconds, because Kubernetes objects take no other names for these units. */

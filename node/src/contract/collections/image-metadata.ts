@@ -50,7 +50,10 @@ function* jpegParts(bytes: Buffer): Generator<Buffer, void> {
   yield bytes.subarray(0, 2);
   for (let at = 2; at + 2 <= bytes.length && bytes[at] === 0xff;) {
     const marker = bytes.readUInt8(at + 1);
-    if (marker === END_OF_IMAGE || at + 4 > bytes.length) return yield bytes.subarray(at, at + 2);
+    if (marker === END_OF_IMAGE || at + 4 > bytes.length) {
+      yield bytes.subarray(at, at + 2);
+      return;
+    }
     if (marker === 0xff) {
       at += 1;
       continue;

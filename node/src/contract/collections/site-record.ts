@@ -23,6 +23,8 @@ export interface SiteRecord extends SiteSetting, Omit<SiteCareSetting, "draft"> 
   readonly address: string;
   /** The site was added as a trial, and none of its trials has been kept. It has no ordinary runs, and only the staff knows it. */
   readonly isOnTrial?: true;
+  /** On trial, and marked as private by its list. */
+  readonly isHeld?: boolean;
 }
 
 type Patch<T> = { readonly [K in keyof T]?: T[K] | null | undefined };

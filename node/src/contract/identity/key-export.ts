@@ -29,7 +29,8 @@ export interface ExportedIdentity {
 }
 
 export const KeyExportError = errorKind("KeyExportError", {
-  WEAK_PASSPHRASE: () => `the passphrase needs at least ${PASSPHRASE_CHARS.min} characters`,
+  WEAK_PASSPHRASE: () =>
+    `the passphrase needs at least ${PASSPHRASE_CHARS.min} characters, and its file must be plain UTF-8`,
   /** An exported identity cannot be read. */
   BAD_EXPORT: ({ reason }: { reason: string }) => `the identity cannot be imported: ${reason}`,
 });
@@ -51,7 +52,9 @@ const TAGS = { integer: 0x02, octets: 0x04, null: 0x05, sequence: 0x30 } as cons
 
 /** @throws {KeyExportError} `WEAK_PASSPHRASE` */
 export async function encryptIdentity({ key, ...details }: ExportedIdentity, passphrase: string): Promise<string> {
-  if (passphrase.length < PASSPHRASE_CHARS.min) throw new KeyExportError("WEAK_PASSPHRASE", {});
+  // Nobody could type what is left of a file in another encoding, or its byte order mark.
+  const isGarbled = ["\0", "\uFFFD", "\uFEFF"].some((character) => passphrase.includes(character));
+  if (isGarbled || passphrase.length < PASSPHRASE_CHARS.min) throw new KeyExportError("WEAK_PASSPHRASE", {});
   const sealingKeys = details.sealingKeys && seal(deriveSealingKey(key), details.sealingKeys);
   const text = Buffer.from(JSON.stringify({ ...details, sealingKeys }));
   const signature = sign(null, Buffer.concat([SIGNED_PREFIX, text]), key);

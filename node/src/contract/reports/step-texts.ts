@@ -11,6 +11,10 @@ export function stepName(step: PageStep): string {
   return "click" in step ? `click ${step.click}` : `type into ${step.into}`;
 }
 
+/** Such a step counts as a login. No other step can fill a password field. */
+export const typesPassword = (step: PageStep): boolean =>
+  "into" in step && /passw|pwd|\bpass\b|kennwort/i.test(step.into);
+
 /** It names steps by number, because the check of a public page is public. */
 export function stepsText(verdicts: readonly StepVerdict[], t: VerdictTexts): string {
   const faults = verdicts.flatMap((verdict, index) => (verdict === "works" ? [] : t[verdict](index + 1)));

@@ -121,6 +121,8 @@ export type CollectionConfig = Static<typeof CollectionConfigSchema> & {
   readonly enforcers?: readonly string[];
   /** Set while it shows restricted copies: the only peers that all their sources allow. It cannot be set. */
   readonly copyReaders?: readonly string[];
+  /** It is private only until a mistake in its entry is corrected. See `closedForNow`. */
+  readonly hasMistake?: boolean;
   /** Follows from `group`, and cannot be set. Its custodians are among those of the entry. */
   readonly placement?: Placement;
   /** Its present and former public names. They are stored in the journal, and cannot be set. */
@@ -229,6 +231,13 @@ function withCustodyOf(valid: CollectionConfig | undefined, written: Members): C
 
 const isUsable = (exclusion: string): boolean => exclusionProblem(exclusion) === undefined;
 
+/** The members that close a collection whose entry has a mistake. @param access - as it is written */
+export const closedForNow = (access: unknown): Pick<CollectionConfig, "access" | "networks" | "hasMistake"> => ({
+  access: "Private",
+  networks: [],
+  ...(access !== "Private" && { hasMistake: true }),
+});
+
 const isReserved = (name: string): boolean =>
   isCompanionName(name) || (RESERVED_COLLECTION_NAMES as readonly string[]).includes(name);
 
@@ -240,7 +249,7 @@ function withRestrictionsOf(valid: CollectionConfig | undefined, written: Member
   const { name, access, embargoSeconds, exclude, visibilityRules, networks } = written;
   const fields = CollectionConfigSchema.properties;
   if (!Value.Check(fields.name, name) || isReserved(name)) return undefined;
-  const closed: CollectionConfig = { ...(valid ?? { ...DEFAULT_COLLECTION, name }), access: "Private", networks: [] };
+  const closed: CollectionConfig = { ...(valid ?? { ...DEFAULT_COLLECTION, name }), ...closedForNow(access) };
   const base = valid ?? closed;
   const rules = { access, embargoSeconds, exclude, visibilityRules: visibilityRules ?? [] };
   if (!Value.Check(CollectionRulesSchema, rules)) return closed;

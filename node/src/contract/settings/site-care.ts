@@ -87,6 +87,13 @@ export const SiteCareSettingSchema = Type.Object({
       "x-absent": "unknown",
     }),
   ),
+  isHeld: Type.Optional(
+    Type.Boolean({
+      description:
+        "Set by the archive for a site on trial that its list marks as private. Its trial is kept only by name.",
+      "x-absent": "false",
+    }),
+  ),
   draft: Type.Optional(
     Type.Object(SiteNoteSchema.properties, {
       description:

@@ -101,7 +101,7 @@ export async function settingsIn(file: string): Promise<string> {
   } catch (error) {
     throw new CoordinationError(
       "BAD_SETTINGS",
-      { file, reason: "it does not exist, or cannot be read" },
+      { file, reason: "it does not exist, or cannot be read as UTF-8" },
       { cause: error },
     );
   }

@@ -138,7 +138,7 @@ export class PeerEditor {
     if (name !== undefined) await services.peerMarks.setName(nodeId, name, author);
   }
 
-  /** Forgets the peer, with its name and block. The block stays while the peer has an entry under another id. */
+  /** Forgets the peer and its name. Its block stays. */
   async remove(anyId: string, author: string): Promise<void> {
     const nodeId = this.#listedId(anyId);
     const { services, federation, forget } = this.#parts;
@@ -150,7 +150,6 @@ export class PeerEditor {
       if (owner === "user" && federation.currentId(key) === nodeId)
         await services.settings.remove("peers", key, author);
     }
-    if (this.entryOf(this.#listedId(nodeId)) === undefined) await this.#unblock(nodeId, author);
     await services.peerMarks.setName(nodeId, "", author);
     await forget(nodeId);
   }

@@ -63,7 +63,6 @@ const NoteSchema = Type.Object({
     "needs-promises",
     "in-place-unserved",
     "peer-refused",
-    "block-lifted",
     "entry-removed",
     "site-description-deleted",
     "token-revoked",

@@ -2,11 +2,12 @@
  * Finds the members of a configuration file that this version does not know. They do not stop the node, because they
  * can be those of a newer version. But one that may be a mistyped restriction closes what it could restrict.
  */
+
 import { bareMinutesIn, minutesAdvice } from "../../contract/collections/bare-minutes.ts";
 import { NodeConfigSchema } from "../../contract/config/config-schema.ts";
 import { parseDurationMs } from "../../contract/input/duration-input.ts";
 import { entryKey, membersOf } from "../../contract/settings/accept-entries.ts";
-import { DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
+import { closedForNow, DEFAULT_COLLECTION } from "../../contract/settings/collections.ts";
 import type { Members } from "../../contract/settings/entry-kind.ts";
 import type { Logger } from "../observability/logging.ts";
 
@@ -73,7 +74,7 @@ export function closeUnknownRestrictions(
   const closesCollections = names.collections.some((name) => closed.has(name));
   const close = (collection: unknown, at: number): unknown =>
     closed.has(names.collections[at] ?? "")
-      ? { ...membersOf(collection), access: "Private", networks: [] }
+      ? { ...membersOf(collection), ...closedForNow(membersOf(collection)["access"]) }
       : collection;
   const closeMirror = (mirror: unknown, at: number): unknown => {
     const entry = membersOf(mirror);

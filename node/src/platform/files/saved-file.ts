@@ -1,9 +1,9 @@
 /** Reads text files that people save with an editor or a shell. */
 import { readFile } from "node:fs/promises";
-import { decodeLeniently } from "../../contract/input/saved-text.ts";
+import { decodeSavedText } from "../../contract/input/saved-text.ts";
 
 export async function readSavedFile(file: string): Promise<string> {
-  return decodeLeniently(await readFile(file));
+  return decodeSavedText(await readFile(file), `${file} is not UTF-8: save it in that encoding`);
 }
 
 /** @returns `undefined` when there is no such file */

@@ -1,7 +1,8 @@
 /** The CAs against which the certificates of servers are verified. */
 
+import { readFile } from "node:fs/promises";
 import { createSecureContext, getCACertificates, type SecureContext } from "node:tls";
-import { readSavedFile } from "../files/saved-file.ts";
+import { decodeLeniently } from "../../contract/input/saved-text.ts";
 import { outgoingSettings } from "./outgoing-settings.ts";
 
 /** Parsing the default CAs takes too long to repeat it for each connection. */
@@ -30,7 +31,7 @@ export async function trustedAuthorities(own?: string): Promise<{ readonly secur
 async function additionalAuthorities(): Promise<string | undefined> {
   const { caFile } = outgoingSettings();
   if (caFile === "") return undefined;
-  const text = await readSavedFile(caFile).catch(() => "");
+  const text = await readFile(caFile).then(decodeLeniently, () => "");
   if (text.includes("-----BEGIN CERTIFICATE-----")) return text;
   throw new Error(`the CA file ${caFile} cannot be read, or has no certificate in PEM format`);
 }

@@ -67,3 +67,9 @@ export function* textPieces(bytes: Uint8Array, pieceBytes: number): Generator<st
     yield decoder.decode(bytes.subarray(from, to), { stream: encoding !== "utf-8" && to < bytes.length });
   }
 }
+
+/** The encoding that releases before 0.3 have guessed for a list, and that it keeps. Empty if the list needs none. */
+export function formerGuess(list: Uint8Array): string {
+  if (!needsEncoding(list)) return "";
+  return list[0] === 0 ? "utf-16be" : list[1] === 0 ? "utf-16le" : "windows-1252";
+}

@@ -90,7 +90,8 @@ export class OpenSearchClient implements AsyncDisposable {
     const read = (name: string): Promise<string> =>
       readSavedFile(join(credentials, name)).then(
         (text) => text.replace(/\r?\n$/, ""),
-        () => Promise.reject(new OpenSearchError("UNAUTHORIZED", { reason: `the file ${name} cannot be read` })),
+        () =>
+          Promise.reject(new OpenSearchError("UNAUTHORIZED", { reason: `the file ${name} cannot be read as UTF-8` })),
       );
     const basic = Buffer.from(`${await read("username")}:${await read("password")}`).toString("base64");
     this.#credentials = { untilMs: performance.now() + CREDENTIALS_MS, headers: { authorization: `Basic ${basic}` } };

@@ -58,6 +58,7 @@ import { type OtherCollections, otherCollections } from "../../archive/withdrawa
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
 import type { RecordIds } from "../../archive/withdrawals/record-ids.ts";
 import { latestVersions } from "../../archive/withdrawals/replacements.ts";
+import { siteVariants } from "../../archive/withdrawals/site-variants.ts";
 import { reportRestored, stayingFiles, takeDown } from "../../archive/withdrawals/staying-files.ts";
 import type { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
 import type { WithdrawnPages } from "../../archive/withdrawals/withdrawn-pages.ts";
@@ -372,6 +373,7 @@ function pageWithdrawalService(
     },
     covered: (collection, withdrawn, signal) =>
       previewHidden(index, { collection, ranges: hiddenCaptures(withdrawn), before: [] }, signal),
+    variantsOf: (...site) => siteVariants(index, ...site),
     relatedTo: async (...page) => {
       // Loaded on demand, with the parsers that it needs.
       const { relatedAddresses } = await import("../../collect/related-addresses.ts");

@@ -2,7 +2,9 @@
  * Removes the entries of users that objects in Kubernetes have replaced, as after an export. Otherwise a role or a peer
  * would apply again when its object is deleted. Collections, crawls and invited peers have their own hand-overs.
  */
+
 import type { ArchiveServices } from "../../archive/archive.ts";
+import type { NewEdit } from "../../archive/edits/edits.ts";
 import { editOf } from "../../archive/settings/user-entries.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -15,7 +17,19 @@ interface ReplacedEntriesParts {
   readonly logger: Pick<Logger, "warn">;
 }
 
-const KINDS = ["roles", "peers", "policies", "otherArchives", "watches"] as const;
+const KINDS = [
+  "roles",
+  "peers",
+  "policies",
+  "mirrors",
+  "groups",
+  "otherArchives",
+  "watches",
+  "notifications",
+  "relay",
+  "sources",
+  "siteCare",
+] as const;
 const RETRY_MS = 30_000;
 
 export function removeReplacedEntries({ services, ownIds, logger }: ReplacedEntriesParts): Component {
@@ -24,10 +38,15 @@ export function removeReplacedEntries({ services, ownIds, logger }: ReplacedEntr
     schedule: {},
     run: async () => {
       const kept = new Set<string>([...ownIds(), ...invitationStore.marks.map(({ nodeId }) => nodeId)]);
+      // Only a FederationPeer has `endpoints`. An id in a list of the ArchiveNode replaces nothing, and a block never ends by itself.
+      const isKeptPeer = (key: string) =>
+        kept.has(key) ||
+        settings.get("peers", key)?.value.endpoints === undefined ||
+        settings.of("user", "peers")?.get(key)?.blocked === true;
       const removals = KINDS.flatMap((kind) =>
         [...(settings.of("user", kind)?.keys() ?? [])]
-          .filter((key) => settings.get(kind, key)?.owner === "operator" && !(kind === "peers" && kept.has(key)))
-          .map((key) => editOf(kind, key, null, "operator")),
+          .filter((key) => settings.get(kind, key)?.owner === "operator" && !(kind === "peers" && isKeptPeer(key)))
+          .flatMap((key) => (kind === "siteCare" ? unscheduled(settings, key) : editOf(kind, key, null, "operator"))),
       );
       if (removals.length > 0) await edits.write(...removals);
       return undefined;
@@ -46,4 +65,12 @@ export function removeReplacedEntries({ services, ownIds, logger }: ReplacedEntr
     },
     stop: () => scheduler.stop(new DOMException("the node is stopping", "AbortError")),
   };
+}
+
+/** The entry of a site stays, because it has the date on which the site was added. */
+function unscheduled(settings: ArchiveServices["settings"], key: string): readonly NewEdit[] {
+  const own = settings.of("user", "siteCare")?.get(key);
+  if (own?.frequency === undefined) return [];
+  const { frequency: _frequency, ...others } = own;
+  return [editOf("siteCare", key, others, "operator")];
 }

@@ -203,7 +203,7 @@ describe("a personal token", () => {
     const contributor = await newToken("contributor", "hidden");
     const sent = await client.call("/api/v1/collections/hidden/warcs", { ...file, ...bearer(contributor) });
     expect(sent.status).toBe(201);
-    const path = `/api/v1/collections/hidden/warcs/${sha256Of(file.body)}`;
+    const path = `/api/v1/collections/hidden/warcs/${sha256Of(file.body)}?erase=true`;
     const remove = { method: "DELETE" };
     expect((await client.call(path, { ...remove, ...bearer(contributor) })).json).toMatchObject({
       code: "role-too-low",

@@ -13,7 +13,7 @@ export const OPENED = "opened";
 
 /** Browsers send line breaks as CR LF, and nothing for a checkbox that is not ticked. */
 export function textOf(value: unknown): string {
-  const text = value === undefined || value === null || value === false ? "" : String(value);
+  const text = typeof value === "string" ? value : typeof value === "number" || value === true ? String(value) : "";
   return text === "true" ? "on" : text.replaceAll("\r\n", "\n").trim();
 }
 

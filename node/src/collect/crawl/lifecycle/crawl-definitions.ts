@@ -4,10 +4,11 @@ import { hash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import type { Entry } from "../../../archive/settings/settings.ts";
 import { EncodingError } from "../../../contract/input/saved-text.ts";
+import { typesPassword } from "../../../contract/reports/step-texts.ts";
 import { patternProblem } from "../../../platform/config/url-patterns.ts";
 import { EXACT, exactStats } from "../../../platform/files/exact-stats.ts";
 import { scheduleProblem } from "../../../platform/scheduling/schedule.ts";
-import { inUnicode, needsEncoding, unpacked } from "../../../platform/url-lists/list-encoding.ts";
+import { formerGuess, inUnicode, needsEncoding, unpacked } from "../../../platform/url-lists/list-encoding.ts";
 import { AS_SEEDS, readUrlFile } from "../../../platform/url-lists/url-list.ts";
 import { isZip } from "../../../platform/url-lists/zip-in-memory.ts";
 import type { CrawlObstacle, CrawlSettings } from "../crawl-service.ts";
@@ -25,20 +26,20 @@ export interface CrawlDefinition {
   readonly fileVersion: string | undefined;
   /** Some URL in the seed file has a password. */
   readonly hasPasswords: boolean;
-  /** That in which an earlier release has read the seed file. It applies while the settings name none. */
+  /** The `formerGuess` for the seed file. It applies while the settings name none. `undefined`: the file is still to be read. */
   readonly encoding: string | undefined;
   readonly obstacle: CrawlObstacle | undefined;
   readonly scheduleProblem: string | undefined;
 }
 
-/** The last run of a crawl, as far as it tells how an earlier release has read the seed file. */
-type EarlierRun = Pick<CrawlRecord, "runKey" | "encoding">;
+/** The record of a release before 0.3 has no `encoding`. */
+type EarlierRun = Pick<CrawlRecord, "encoding">;
 
 /** @param before - the previous result for a crawl of this name. It is returned if nothing has changed */
 export async function readDefinition(
   entry: Entry<CrawlSettings>,
   before: CrawlDefinition | undefined,
-  earlier: EarlierRun = {},
+  earlier: EarlierRun = { encoding: "" },
 ): Promise<CrawlDefinition> {
   const { value: settings } = entry;
   const fileVersion = await versionOf(settings);
@@ -55,6 +56,7 @@ export async function readDefinition(
 
 export const hasLogin = (settings: CrawlSettings): boolean =>
   hasSecrets(settings) ||
+  (settings.steps ?? []).some((group) => group.do.some(typesPassword)) ||
   settings.credentialsSecret !== undefined ||
   Object.keys(settings.credentials ?? {}).length > 0;
 
@@ -68,19 +70,20 @@ async function seedFileOf(
 ): Promise<SeedFile> {
   const { seedsFile, encoding: named } = settings;
   const none = { seedsDigest: undefined, hasPasswords: false, encoding: earlier.encoding, obstacle: undefined };
-  if (seedsFile === undefined) return none;
+  if (seedsFile === undefined) return { ...none, encoding: "" };
   const bytes = fileVersion === undefined ? undefined : await readFile(seedsFile).catch(() => undefined);
   const kept = { ...none, seedsDigest: before?.seedsDigest, hasPasswords: before?.hasPasswords === true };
   if (bytes === undefined) return { ...kept, obstacle: { kind: "seeds", subject: seedsFile } };
   const seedsDigest = hash("sha256", named === undefined ? bytes : Buffer.concat([bytes, Buffer.from(named)]));
   try {
     const content = unpacked(bytes);
-    const encoding =
-      named === undefined ? inherited(content, runKeyOf({ ...settings, seedsDigest }), earlier) : undefined;
-    const list = Buffer.from(inUnicode(content, named ?? encoding));
-    const mayMatter = needsEncoding(list) || isZip(list) || list.includes("@");
-    const hasPasswords = mayMatter && readUrlFile(list, undefined, AS_SEEDS).credentials !== undefined;
-    return { seedsDigest, hasPasswords, encoding, obstacle: undefined };
+    const encoding = named === undefined ? (earlier.encoding ?? formerGuess(content)) : "";
+    return {
+      seedsDigest,
+      hasPasswords: hasPasswordsIn(inUnicode(content, named ?? encoding)),
+      encoding,
+      obstacle: undefined,
+    };
   } catch (error) {
     // The report of the run names any other fault of the list.
     if (!(error instanceof EncodingError)) return { ...none, seedsDigest };
@@ -88,10 +91,10 @@ async function seedFileOf(
   }
 }
 
-/** A list that a release before 0.3 has read keeps the encoding that this release has guessed. */
-function inherited(content: Uint8Array, runKey: string, earlier: EarlierRun): string | undefined {
-  if (earlier.encoding !== undefined || earlier.runKey !== runKey || !needsEncoding(content)) return earlier.encoding;
-  return content[0] === 0 ? "utf-16be" : content[1] === 0 ? "utf-16le" : "windows-1252";
+/** @throws {EncodingError} */
+function hasPasswordsIn(list: Uint8Array): boolean {
+  const mayMatter = needsEncoding(list) || isZip(list) || list.includes("@".charCodeAt(0));
+  return mayMatter && readUrlFile(list, undefined, AS_SEEDS).credentials !== undefined;
 }
 
 async function versionOf({ seedsFile, seeds }: CrawlSettings): Promise<string | undefined> {

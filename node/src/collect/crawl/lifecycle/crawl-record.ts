@@ -49,7 +49,7 @@ export interface CrawlRecord {
 }
 
 export function newRecord(nowMs: number): CrawlRecord {
-  return { createdMs: nowMs, round: 0, isOver: true, isPaused: false, isStopped: false };
+  return { createdMs: nowMs, round: 0, isOver: true, isPaused: false, isStopped: false, encoding: "" };
 }
 
 /** The record of a run that is only on the volume. Released versions kept none for configured crawls. */

@@ -20,10 +20,10 @@ export const hasWaitingTrial = (trials: TrialStore, record: CrawlRecord | undefi
 export const hasRequestedTrial = (trials: TrialStore, record: CrawlRecord | undefined): boolean =>
   hasWaitingTrial(trials, record) && trials.get(record?.trial?.id ?? "")?.isHeld !== true;
 
-/** Notes whether the crawl had stored pages when it was first held. @returns `record` itself if nothing changes */
+/** Notes whether the crawl may have stored pages when it was first held. @returns `record` itself if nothing changes */
 export function withHold(record: CrawlRecord, isHeld: boolean): CrawlRecord {
   if (isHeld === (record.hold !== undefined)) return record;
-  const hasPublished = record.trial === undefined && (record.progress?.pages || record.previousRun?.pages || 0) > 0;
+  const hasPublished = record.round > 1 || (record.trial === undefined && (record.progress?.pages ?? 0) > 0);
   return { ...record, hold: isHeld ? { hasPublished } : undefined };
 }
 

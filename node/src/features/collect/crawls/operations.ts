@@ -12,7 +12,8 @@ import type {
   RetryCommand,
 } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlRequestSchema, Patterns, Schedule } from "../../../collect/crawl/crawl-service.ts";
-import { checkDeletable } from "../../../collect/crawl/errors.ts";
+import { CrawlError, checkDeletable } from "../../../collect/crawl/errors.ts";
+import { unnamedCollectionProblem } from "../../../contract/collections/default-choice.ts";
 import { ScheduleZoneInput, scheduleText } from "../../../contract/config/time-zone.ts";
 import { crawlName, cutOffBy } from "../../../model/crawls/crawl-requests.ts";
 import { OperationError } from "../../../operations/errors.ts";
@@ -65,6 +66,9 @@ async function statusOf({ crawls }: CrawlNeeds, id: string, call: Call): Promise
 }
 
 function start(needs: CrawlNeeds, wanted: CrawlRequest, { caller, author, isLocal }: Call): Promise<string> {
+  const all = wanted.collection === undefined ? needs.access.allWritable(caller) : [];
+  const problem = unnamedCollectionProblem(all[0]?.name, all);
+  if (problem !== undefined) throw new CrawlError("SETTING_INVALID", { reason: problem });
   return needs.crawls.start(isLocal ? wanted : authorizedRequest(needs, wanted, caller), author);
 }
 

@@ -258,7 +258,7 @@ test("a crawl whose proxy password was lost waits for it", async () => {
 test("the password in a seed is not shown, and is kept while its origin is among the seeds", async () => {
   await using pages = await setUp();
   const { app, crawls, post } = pages;
-  const form = { seeds: "https://ada:s3cret@a.example/", scope: "Host", collection: "books" };
+  const form = { seeds: "https://ada:s3cret@a.example/", scope: "Host", collection: "books", publish: "on" };
   const shown = String((await post("/crawls/new", form)).headers.location);
   const edit = shown.replace("/crawl", "/crawls/edit");
   const task = async () => (await crawls.work()).tasks.find(({ name }) => edit.endsWith(name));

@@ -202,7 +202,8 @@ function uncomparedNotes({ urls, unlisted }: CollectionFiles): readonly Note[] {
 
 /** An import widens the access of an existing collection only if it is told to. */
 function accessOf(name: string, { access, existing }: PlanOptions): Pick<PlannedCollection, "access" | "notes"> {
-  const before = existing.find((collection) => collection.name === name)?.access ?? "Public";
+  // The import cannot see a login in a web server in front of pywb.
+  const before = existing.find((collection) => collection.name === name)?.access ?? "Private";
   if (access !== undefined || before === "Public") return { access: access ?? before, notes: [] };
   return { access: before, notes: [{ where: name, text: `the collection stays ${before}; --access Public opens it` }] };
 }

@@ -23,7 +23,7 @@ export const TICKED = "trial:";
 /** Each group shows this many. The others move up as these are decided. */
 const SHOWN = 200;
 
-const GROUPS = ["trouble", "fine", "open", "discarded"] as const;
+const GROUPS = ["held", "trouble", "fine", "open", "discarded"] as const;
 type Group = (typeof GROUPS)[number];
 
 export interface TrialNotices {
@@ -39,7 +39,8 @@ interface TrialsPage extends TrialNotices {
   readonly formToken: string;
 }
 
-function groupOf({ stage, state }: TrialView): Group {
+function groupOf({ stage, state, isHeld }: TrialView): Group {
+  if (stage === "ready" && isHeld) return "held";
   if (stage === "ready") return state === "fine" ? "fine" : "trouble";
   return stage === "discarded" ? stage : "open";
 }
@@ -69,6 +70,7 @@ ${trials.length === 0 ? html`<p class="empty">${t.none}</p>` : sections}`;
 }
 
 const ACTIONS: Readonly<Record<Group, readonly TrialAction[]>> = {
+  held: TRIAL_ACTIONS,
   trouble: TRIAL_ACTIONS,
   fine: TRIAL_ACTIONS,
   open: ["discard"],

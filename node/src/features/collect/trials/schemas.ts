@@ -18,6 +18,9 @@ export const TrialViewSchema = Type.Object({
     description: "`ready`: it waits for a decision. `discarded`: listed only while its site or crawl stays on trial",
   }),
   isOnTrial: Type.Boolean({ description: "The site or crawl has no ordinary runs until a trial is kept" }),
+  isHeld: Type.Optional(
+    Type.Boolean({ description: "It has what a login shows, or its list marks it as private. Keep it only by name" }),
+  ),
   state: Type.Optional(Type.Enum(SITE_STATES, { type: "string", description: "What its run found, once that ended" })),
   cause: Type.Optional(Type.Enum(STATE_CAUSES, { type: "string", description: "Of a site: why it is not `fine`" })),
   pages: Type.Integer({ description: "Pages so far" }),

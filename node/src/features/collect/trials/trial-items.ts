@@ -42,7 +42,8 @@ function evidence({ stage, cause, run, pages, obstacle }: TrialView, language: L
 export function trialVerdict(trial: TrialView, language: Language): Html {
   const t = TRIAL_TEXTS[language];
   const { id = "", start, stage } = trial;
-  const facts = joined([evidence(trial, language), stage === "discarded" ? t.staysOnTrial : undefined], " ");
+  const remark = stage === "discarded" ? t.staysOnTrial : trial.isHeld ? t.held : undefined;
+  const facts = joined([evidence(trial, language), remark], " ");
   const links =
     start &&
     html`<p class="facts"><a href="${pagePath(id, start.timestamp, start.url)}">${t.open}</a> · <a href="${checkPath(id, start.timestamp, start.url)}">${t.check}</a></p>`;

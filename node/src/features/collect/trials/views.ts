@@ -31,6 +31,7 @@ function ownView(trial: Trial, site?: SiteRecord): TrialView {
     title: site?.title ?? "",
     stage: isUndecided(trial) ? "ready" : "discarded",
     isOnTrial: site?.isOnTrial === true,
+    ...((trial.isHeld ?? site?.isHeld) && { isHeld: true }),
     pages: run?.pages ?? 0,
     ...(run && { ...findingOf(run), run: withoutMeasures(run) }),
     ...(hasCapture && { start: { url, timestamp: timestampOf(new Date(run.begunMs)) } }),

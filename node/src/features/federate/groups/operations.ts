@@ -110,13 +110,14 @@ export const GROUP_OPERATIONS = {
   "group-save": operation({
     ...CHANGE,
     summary: "Found a group, or replace this archive's settings for one",
-    description: "If `joins` is left out, it keeps its value.",
+    description: "If `joins` or `show` is left out, it keeps its value.",
     input: GroupSettingSchema,
     output: GroupSchema,
     localOnly: ["invitationFile"],
     run: (needs, setting, call) => {
-      const joins = setting.invitationFile === undefined ? version.read(needs, setting)?.joins : undefined;
-      return save(needs, { ...(joins && { joins }), ...setting }, call);
+      const { joins, show } = version.read(needs, setting) ?? {};
+      const kept = { ...(joins && setting.invitationFile === undefined && { joins }), ...(show && { show }) };
+      return save(needs, { ...kept, ...setting }, call);
     },
     version,
     http: `PUT ${PATH}`,

@@ -66,6 +66,13 @@ const version = {
     settings.get("mirrors", name)?.value,
 } as const;
 
+const RULES_STAY = "If `rules` is left out, it keeps its value. To lift them, send `{}`.";
+
+function withRules({ settings }: Pick<Needs, "settings">, { rules: sent, ...setting }: MirrorSetting): MirrorSetting {
+  const rules = sent ?? settings.get("mirrors", setting.name)?.value.rules ?? {};
+  return Object.keys(rules).length === 0 ? setting : { ...setting, rules };
+}
+
 export const MIRROR_OPERATIONS = {
   "mirror-offers": operation({
     ...READING,
@@ -101,10 +108,11 @@ export const MIRROR_OPERATIONS = {
   "mirror-save": operation({
     ...CHANGE,
     summary: "Create a mirror, or replace its settings",
-    description: "`peer`, `collection` and `indexOnly` cannot change.",
+    description: `\`peer\`, \`collection\` and \`indexOnly\` cannot change. ${RULES_STAY}`,
     input: MirrorSettingSchema,
     output: MirrorRowSchema,
-    run: async (needs, setting, call) => {
+    run: async (needs, sent, call) => {
+      const setting = withRules(needs, sent);
       const isChange = !isDeepStrictEqual(version.read(needs, setting) ?? setting, setting);
       await needs.mirrors[isChange ? "change" : "add"](setting, call.author, call.signal);
       return rowNamed(needs, setting.name, call);
@@ -113,7 +121,7 @@ export const MIRROR_OPERATIONS = {
     preview: async (needs, setting, call) =>
       needs.settings.get("mirrors", setting.name) === undefined
         ? { canUndo: true }
-        : changeEffects(needs, setting, call),
+        : changeEffects(needs, withRules(needs, setting), call),
     removes: removedByChange,
     http: "PUT /api/v1/mirrors/:name",
     sentBack: { at: ["entry", "value"] },
@@ -133,11 +141,12 @@ export const MIRROR_OPERATIONS = {
   "mirror-set": operation({
     ...CHANGE,
     summary: "Replace the settings of an existing mirror",
+    description: RULES_STAY,
     input: MirrorSettingSchema,
     output: NoResult,
-    run: ({ mirrors }, setting, { author }) => mirrors.change(setting, author),
+    run: (needs, setting, { author }) => needs.mirrors.change(withRules(needs, setting), author),
     version,
-    preview: changeEffects,
+    preview: (needs, setting, call) => changeEffects(needs, withRules(needs, setting), call),
     removes: removedByChange,
   }),
   "mirror-remove": operation({

@@ -98,7 +98,8 @@ export const mirrorPageRoutes = onPrimary<FeatureNeeds>(async (app, options) => 
       const typed = { ...sentFields(body), takeOver: undefined };
       const change = MIRROR_OPERATIONS["mirror-set"];
       let review: Review | undefined;
-      const refusal = await saveTyped(entry.value, typed, async (setting) => {
+      const refusal = await saveTyped(entry.value, typed, async (changed) => {
+        const setting = { rules: {}, ...changed };
         const effects = path.endsWith(REVIEW) && (await perform(options, reply.request, previewOf(change), setting));
         if (effects && hasEffects(effects))
           review = { effects, question: "change", subject: { collection: name }, back: mirrorPath(name) };

@@ -22,7 +22,8 @@ export async function peerEffects(
   const nodeId = settings.currentId(anyId);
   const name = names.of(nodeId);
   const isPeer = (id: string): boolean => id !== "all" && settings.currentId(id) === nodeId;
-  const standing = change === "block" ? "blocked" : standingWithoutEntry(settings.current().trust);
+  const wasBlocked = peers.list().some(({ node_id, admission }) => isPeer(node_id) && admission === "blocked");
+  const standing = change === "block" || wasBlocked ? "blocked" : standingWithoutEntry(settings.current().trust);
   const isRefused = standing === "blocked" || standing === "refused";
 
   const held: PartnerEffect[] = [];
@@ -38,10 +39,8 @@ export async function peerEffects(
     ...(await needs.policyProgress.list()).flatMap(({ peer, collection }) => (isPeer(peer) ? collection : [])),
   ]);
   const effect = isRefused ? "not-followed" : "unknown";
-  const wasBlocked = peers.list().some(({ node_id, admission }) => isPeer(node_id) && admission === "blocked");
   const notes: readonly (EffectNote | false)[] = [
     change === "remove" && { code: "entry-removed", subject: name },
-    change === "remove" && wasBlocked && { code: "block-lifted", subject: name },
     isRefused && { code: "peer-refused", subject: name },
     { code: "copies-kept" },
   ];

@@ -130,7 +130,7 @@ export const PEER_OPERATIONS = {
   }),
   "peer-remove": operation({
     ...decision("remove", "remove-peer"),
-    summary: "Remove a peer, with its name and its block",
+    summary: "Remove a peer, with its name. A block stays",
     preview: (needs, { nodeId }, { signal }) => peerEffects(needs, "remove", nodeId, signal),
     http: { route: "DELETE /api/v1/peers/:nodeId", status: 204 },
   }),

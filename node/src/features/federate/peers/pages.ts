@@ -107,7 +107,8 @@ function roleFacts({ roles }: PeerRow, language: Language): readonly string[] {
 function actionsOf({ admission, entry }: ListedPeer, { mayAdd }: PeerPageBase): readonly PeerAction[] {
   const isOwned = (entry?.owner ?? "user") === "user";
   const removal = isOwned ? (["remove"] as const) : [];
-  if (admission === "blocked") return entry?.value.blocked === true ? [] : ["unblock", ...removal];
+  if (admission === "blocked")
+    return entry?.value.blocked === true ? [] : ["unblock", ...(entry === undefined ? [] : removal)];
   return [...(admission === "pending" && isOwned && mayAdd ? (["approve"] as const) : []), "block", ...removal];
 }
 

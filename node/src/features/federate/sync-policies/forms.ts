@@ -44,7 +44,7 @@ export function formValuesOf(policy: PolicySetting): FieldValues {
     return name === "peer" || usual === undefined ? [] : [[name, fields[name] || usual] as const];
   });
   const ticked = peer.split("\n").map((id) => [`${PEER_PREFIX}${id}`, id !== ""] as const);
-  return { ...fields, ...Object.fromEntries([...lists, ...ticked]) };
+  return { ...fields, ...Object.fromEntries<unknown>([...lists, ...ticked]) };
 }
 
 export interface PolicyForm {

@@ -97,13 +97,14 @@ export const SITE_OPERATIONS = {
   "site-reset": reset,
   "site-save": operation({
     summary: "Describe or feature a site",
-    description: "Replaces these fields of the note. The site is listed once the collection shows a page of it.",
+    description:
+      "Replaces these fields of the note, but keeps `unlisted` if it is left out. The site is listed once the collection shows a page of it.",
     input: SiteWithNote,
     output: SiteWithNote,
     ...contributorOf("collection"),
     run: async ({ siteRecords, settings, changes }, { collection, host, ...note }, { author, caller }) => {
-      const { title = null, description = null, featured = null, unlisted = null } = note;
-      const set = { title, description, featured, unlisted };
+      const { title = null, description = null, featured = null, unlisted } = note;
+      const set = { title, description, featured, ...(unlisted !== undefined && { unlisted }) };
       await siteRecords.change(collection, [{ site: { host }, set }], { author, caller, changes });
       return { collection, host, ...fieldsOf(Note, settings.get("sites", siteEntryKey(collection, host))?.value) };
     },

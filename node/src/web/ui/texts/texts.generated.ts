@@ -3450,7 +3450,6 @@ export interface Texts {
       readonly "needs-promises": () => string;
       readonly "in-place-unserved": () => string;
       readonly "peer-refused": (name: string) => string;
-      readonly "block-lifted": (name: string) => string;
       readonly "site-description-deleted": (name: string) => string;
       readonly "crawl-goes-on": (name: string) => string;
       readonly "sites-go-on": (collection: string) => string;
@@ -4817,11 +4816,13 @@ export interface Texts {
     readonly open: string;
     readonly check: string;
     readonly groups: {
+      readonly held: string;
       readonly trouble: string;
       readonly fine: string;
       readonly open: string;
       readonly discarded: string;
     };
+    readonly held: string;
     readonly troubleHint: string;
     readonly more: (count: number) => string;
     readonly selected: string;

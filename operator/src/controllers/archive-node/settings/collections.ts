@@ -1,6 +1,6 @@
 /** Converts the items of `spec.collections` to entries of the settings model. Pure. */
 import type { ArchiveNode } from "@archivestream/crds";
-import { bareMinutesIn, type CollectionConfig } from "@archivestream/node/contract";
+import { bareMinutesIn, type CollectionConfig, closedForNow } from "@archivestream/node/contract";
 import { durationMs } from "../../../cluster/duration.ts";
 import { quotaOf } from "../../../model/amounts.ts";
 import { given } from "../../../model/speed-limits.ts";
@@ -28,7 +28,7 @@ export function collectionOf(collection: Collection, peerIds: PeerIds): Collecti
     ...given("aliases", collection.aliases && [...collection.aliases]),
     ...given("shortTimestamps", collection.shortTimestamps),
     ...given("description", collection.description),
-    ...(bareMinutesIn(collection) !== undefined && { access: "Private", networks: [] }),
+    ...(bareMinutesIn(collection) !== undefined && closedForNow(collection.access)),
   };
 }
 

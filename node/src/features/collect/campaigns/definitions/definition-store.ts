@@ -40,6 +40,8 @@ const LocalStateSchema = Type.Object({
   isPaused: Type.Optional(Type.Boolean()),
   /** Identifies the declared seeds from which the blocks were built. */
   source: Type.Optional(Type.String()),
+  /** The `formerGuess` for their file. Releases before 0.3 have stored none. */
+  encoding: Type.Optional(Type.String()),
 });
 export type LocalState = Static<typeof LocalStateSchema>;
 

@@ -22,7 +22,7 @@ import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import type { WriteFence } from "../../../../platform/lifecycle/write-fence.ts";
 import { Semaphore } from "../../../../platform/limits/semaphore.ts";
 import { Scheduler } from "../../../../platform/scheduling/scheduler.ts";
-import { inUnicode } from "../../../../platform/url-lists/list-encoding.ts";
+import { formerGuess, inUnicode, unpacked } from "../../../../platform/url-lists/list-encoding.ts";
 import {
   type CampaignDefinition,
   DEFINITION_LIMITS,
@@ -174,7 +174,7 @@ export class Publisher {
     if (crawl?.campaign === undefined) return this.#delete(name, edits).then(() => NO_CHANGE);
     const live = stored?.definition.deleted === true ? undefined : stored;
     const declared = entry !== undefined && entry.owner !== "user";
-    const listed = declared ? await this.#declaredSeeds(crawl, live?.local.source) : { edit: revision.seeds };
+    const listed = declared ? await this.#declaredSeeds(crawl, live?.local) : { edit: revision.seeds };
     if (live === undefined && listed.edit === undefined) {
       this.#problems.set(name, listed.problem ?? "its seeds are not stored here, and no participant has sent them");
       return NO_CHANGE;
@@ -196,7 +196,8 @@ export class Publisher {
     const { seeds, change, problem = listed.problem } = await this.#seeds(crawl.name, before, listed, version);
     const { command, onlyChanges, reassigned, isPaused = live?.local.isPaused === true } = revision;
     const source = problem === undefined ? listed.source : live?.local.source;
-    const local = { isPaused, ...(source !== undefined && { source }) };
+    const { encoding = live?.local.encoding } = listed;
+    const local = { isPaused, ...(source !== undefined && { source }), ...(encoding !== undefined && { encoding }) };
     const id = before?.id ?? randomBytes(16).toString("hex");
     const invited = this.#invited(crawl, before);
     const parts = { crawl, before, version, id, invited, seeds, declared, isPaused, command, onlyChanges, reassigned };
@@ -251,7 +252,7 @@ export class Publisher {
 
   async #declaredSeeds(
     { name, seeds, seedsFile, encoding }: CrawlConfig,
-    known: string | undefined,
+    known: LocalState | undefined,
   ): Promise<ListedSeeds> {
     const file = seedsFile === undefined ? undefined : await stat(seedsFile, EXACT).then(exactStats, () => undefined);
     if (seedsFile !== undefined && (file === undefined || (file.size === 0 && seeds.length === 0)))
@@ -260,16 +261,12 @@ export class Publisher {
       "sha256",
       JSON.stringify([seeds, seedsFile, file?.ino, file?.ctimeMs, file?.size].concat(encoding ?? [])),
     );
-    if (source === known) return { source };
+    const inherited = inheritedBy(known, encoding);
+    if (source === known?.source && inherited !== undefined) return { source, encoding: inherited };
     const refused = this.#refused.get(name);
     if (refused?.source === source) return { problem: refused.reason };
     if (Math.abs(Date.now() - (file?.ctimeMs ?? 0)) < FILE_SETTLE_MS) return { problem: "its seeds are being read" };
-    if (seedsFile === undefined) return { source, edit: { action: "replace", lists: [seeds] } };
-    return readFile(seedsFile)
-      .then((list): ListedSeeds => ({ source, edit: { action: "replace", lists: [seeds, inUnicode(list, encoding)] } }))
-      .catch((error) => ({
-        problem: `${seedsFile} cannot be read${error instanceof EncodingError ? `: ${error.message}` : ""}`,
-      }));
+    return { source, ...(await readSeeds(seedsFile, seeds, encoding, inherited)) };
   }
 
   #invited({ campaign }: CrawlConfig, before: CampaignDefinition | undefined): InvitedArchive[] {
@@ -413,10 +410,31 @@ export class Publisher {
 
 const isBelow = (version: number, before: CampaignDefinition | undefined): boolean => version < (before?.version ?? 0);
 
+/** @returns `undefined` if it is still to be found in the file */
+const inheritedBy = (known: LocalState | undefined, named: string | undefined): string | undefined =>
+  known !== undefined && named === undefined ? known.encoding : "";
+
+async function readSeeds(
+  seedsFile: string | undefined,
+  seeds: readonly string[],
+  encoding: string | undefined,
+  inherited: string | undefined,
+): Promise<ListedSeeds> {
+  if (seedsFile === undefined) return { encoding: "", edit: { action: "replace", lists: [seeds] } };
+  try {
+    const list = await readFile(seedsFile);
+    const kept = inherited ?? formerGuess(unpacked(list));
+    return { encoding: kept, edit: { action: "replace", lists: [seeds, inUnicode(list, encoding ?? kept)] } };
+  } catch (error) {
+    return { problem: `${seedsFile} cannot be read${error instanceof EncodingError ? `: ${error.message}` : ""}` };
+  }
+}
+
 interface ListedSeeds {
   /** Absent if the seeds stay. */
   readonly edit?: SeedEdit | undefined;
   readonly source?: string;
+  readonly encoding?: string;
   readonly problem?: string;
 }
 

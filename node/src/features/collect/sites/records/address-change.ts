@@ -56,6 +56,7 @@ export function successorOf(
     site,
     set: { ...kept, ...allowed, url, ...own, ...described, ...reopened, frequency },
     isOnTrial: record.isOnTrial,
+    isHeld: record.isHeld,
   };
 }
 

@@ -85,7 +85,7 @@ export const SITE_RECORD_OPERATIONS = {
     ...contributorOf("collection"),
     ...IN_BULK,
     run: async ({ siteRecords, settings, changes }, { collection, sites, trial }, { author, caller }) => {
-      const wanted = sites.map(({ address, isOnTrial: _isOnTrial, ...set }, at): SiteChange => {
+      const wanted = sites.map(({ address, isOnTrial: _isOnTrial, isHeld: _isHeld, ...set }, at): SiteChange => {
         const { site, url } = typedSite(address, `/sites/${at}/address`);
         const before = siteRecords.get(collection, site);
         const isFirstCrawl = (before?.url ?? before?.frequency) === undefined && (set.frequency ?? "never") !== "never";

@@ -25,6 +25,7 @@ export const ShownRecord = Type.Object({
   ...SiteFieldsSchema.properties,
   addedAt: Type.Optional(Type.String({ description: "When the site was added, if that is known. Read-only" })),
   isOnTrial: Type.Optional(Type.Boolean({ description: "No trial of this new site has been kept yet. Read-only" })),
+  isHeld: Type.Optional(Type.Boolean({ description: "It is on trial, and its list marks it as private. Read-only" })),
 });
 
 /**

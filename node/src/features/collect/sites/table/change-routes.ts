@@ -145,14 +145,16 @@ async function changeTrials(
   return sendTable(options, reply.code(400), form, { refusal, done: done || undefined });
 }
 
-/** For all sites of the table, most of which the user has not seen. Trials that found trouble are shown instead of kept. */
+/** For all sites of the table, most of which the user has not seen. Trials that found trouble or are held are shown instead of kept. */
 async function keepFineTrials(options: FeatureNeeds, reply: FastifyReply, form: Static<typeof View>, sites: string[]) {
   const { collection } = form;
   const selected = new Set(sites);
   const trials = options.siteRecords
     .list(collection)
     .flatMap((site) => (selected.has(site.address) && trialOfSite(options, site)) || []);
-  const names = trials.flatMap(({ name, stage, state }) => (stage === "ready" && state === "fine" ? name : []));
+  const names = trials.flatMap(({ name, stage, state, isHeld }) =>
+    stage === "ready" && state === "fine" && !isHeld ? name : [],
+  );
   const { done, refusal } =
     names.length === 0 ? { done: 0 } : await decideTrials(options, reply.request, "keep", { collection, names });
   if (refusal !== undefined) return sendTable(options, reply.code(400), form, { refusal, done: done || undefined });

@@ -130,11 +130,13 @@ function siteIn(cell: string): ParsedSite {
     : parseSite(first.url);
 }
 
+type MarkedDefaults = ImportDefaults & { readonly marks: readonly Mark[] };
+
 function changeOf(
   typed: string,
   cells: Cells,
   known: ReadonlyMap<string, SiteRecord>,
-  defaults: ImportDefaults & { readonly marks: readonly Mark[] },
+  defaults: MarkedDefaults,
 ): SiteChange | string {
   const parsed = siteIn(typed);
   if (parsed.problem !== undefined) return parsed.problem;
@@ -143,14 +145,19 @@ function changeOf(
   const shown = before && cellsOf(before);
   const patch = patchOf(cells, shown ?? {}, url);
   if (typeof patch === "string") return patch;
-  if (before === undefined) {
-    const networks: TypedPatch["networks"] = defaults.privateNetworks === true ? "private" : "public";
-    const stopped = defaults.marks.includes("inactive") && { frequency: "never" as const };
-    const set = { url, frequency: defaults.frequency, networks, ...patch, ...stopped };
-    return { site, set, ...((defaults.trial || defaults.marks.includes("private")) && { isOnTrial: true }) };
-  }
+  const held = defaults.marks.includes("private") && { isHeld: true as const };
+  if (before === undefined) return { site, ...addition({ url, ...patch }, defaults), ...held };
+  if (held && before.isOnTrial !== true)
+    return "the row marks it as private, but it is published already: withdraw and remove the site, or clear the mark";
   const isNewStart = /^https?:/i.test(typed) && typed !== siteUrlOf(before) && shown?.startPage === "";
-  return { site, set: { ...(isNewStart && { url }), ...patch } };
+  return { site, set: { ...(isNewStart && { url }), ...patch }, ...held };
+}
+
+function addition(patch: TypedPatch, { marks, ...defaults }: MarkedDefaults): Omit<SiteChange, "site"> {
+  const networks: TypedPatch["networks"] = defaults.privateNetworks === true ? "private" : "public";
+  const stopped = marks.includes("inactive") && { frequency: "never" as const };
+  const set = { frequency: defaults.frequency, networks, ...patch, ...stopped };
+  return { set, ...((defaults.trial || marks.includes("private")) && { isOnTrial: true }) };
 }
 
 function withoutRepetitions(rows: readonly ReadRow[]): readonly ReadRow[] {

@@ -56,7 +56,7 @@ export const siteFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
     // Saving would add it again, and without its trial.
     if (state !== undefined && state !== stored.state && stored.state === "not listed")
       throw new HttpProblem("form-conflict", "the site has been removed, or its address has been changed");
-    if (action !== "reset") keepOthersChanges(request.body, stored);
+    if (action !== "reset" && stored.state !== "not listed") keepOthersChanges(request.body, stored);
     const { trial, ...typed }: Readonly<Record<string, string>> = request.body;
     const refusal = await refusalOf(request, async () => {
       if (action === "reset") return call(options, request, "site-reset", { collection, host });

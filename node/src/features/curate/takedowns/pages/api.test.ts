@@ -44,6 +44,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       preview: unasked,
       covered: async () => ({ captures: 0, isCut: false, addresses: [], first: undefined, last: undefined }),
       stillShownIn: async () => [],
+      variantsOf: async () => [],
       relatedTo: unasked,
       filesEverWith: unasked,
       previewLoss: unasked,

@@ -180,6 +180,9 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       await needs.changes.record(author, { action: "withdraw", collection, subject });
       const period = { ...(page.from && { since: page.from }), ...(page.to && { until: page.to }) };
       await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
+      const partOf = withdrawal.partOf ?? `${collection}/${page.id}`;
+      for (const address of await withdrawnPages.variantsOf(collection, page, signal))
+        await withdrawnPages.withdraw(collection, { ...withdrawal, tellReaders, address, partOf }, author);
       await untilAborted(needs.pageFiles.attachOrphans(collection, signal), AbortSignal.timeout(ORPHANS_MS));
       const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
       const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
