@@ -172,7 +172,7 @@ describe.skipIf(!canMount())("with real nodes (needs root)", { timeout: TEST_MS 
       networks: "private" as const,
     };
     const id = await library.call("crawl-start", crawl);
-    await library.call("crawl-start", { ...crawl, credentials: { [site.url]: `user:${SECRET}` } });
+    await library.call("crawl-start", { ...crawl, publish: true, credentials: { [site.url]: `user:${SECRET}` } });
     await library.call("crawl-repeat", { id });
     await library.call("notification-save", { name: "default", webhook: `${site.url}/${SECRET}` });
     await library.call("watch-save", { name: "ferns", query: "fern", destinations: ["default"] });

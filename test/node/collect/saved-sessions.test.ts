@@ -89,7 +89,7 @@ describe.each(hasBrowser() ? [[], ["--browser"]] : [[]])("a crawl %s", (...optio
     await using site = await club(`${other.url}/fern.png`);
     const name = options.length === 0 ? "plain" : "browser";
     await saveSession(name, site.url);
-    const crawl = ["crawl", `${site.url}/members`, "--scope", "host", "--session", name, ...options];
+    const crawl = ["crawl", `${site.url}/members`, "--scope", "host", "--session", name, "--publish", ...options];
     const ended = await runNodeCommand(...crawl, "--data", node.dataDir);
     expect(ended.stderr).toContain("finished: 2 pages");
     expect(site.asked).not.toContain("/logout");
@@ -146,7 +146,7 @@ test.skipIf(!hasBrowser())("a user logs in through a browser window, and crawls 
   await pause(1_000);
   await page?.close();
   expect(await ended).toMatchObject({ exitCode: 0, stdout: "session window saved\n" });
-  const crawled = await runNodeCommand("crawl", `${site.url}/members`, "--session", "window", "--data", node.dataDir);
+  const crawled = await runNodeCommand("crawl", `${site.url}/members`, "--session", "window", "--publish", "--data", node.dataDir);
   expect(crawled.stderr).toContain("finished: 1 page");
 });
 
@@ -166,7 +166,7 @@ test("a login is saved, used and deleted on web pages, which never show it", asy
   const refused = await send("/crawls/sessions", { name: "web", login: `sid=${SAVED}` });
   expect(refused.status).toBe(400);
   expect(await refused.text()).not.toContain(SAVED);
-  const wanted = { url: `${site.url}/members`, scope: "Page", collection: "default", private: "on" };
+  const wanted = { url: `${site.url}/members`, scope: "Page", collection: "default", private: "on", publish: "on" };
   const begun = await send("/save", { ...wanted, session: "web" });
   const id = new URL(begun.headers.get("location") ?? "", origin).searchParams.get("id") ?? "";
   const status = async () => (await callRunningNode(node.dataDir, "crawl-status", { id }))?.result;
@@ -191,7 +191,7 @@ test("a site that accepts only the latest cookie is open to later crawls, too", 
   });
   await saveSession("renewed", site.url);
   for (const _time of [1, 2]) {
-    const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "renewed", "--data", node.dataDir);
+    const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "renewed", "--publish", "--data", node.dataDir);
     expect(ended.stderr).toContain("finished: 1 page");
   }
 });
@@ -205,6 +205,7 @@ test("a configured crawl waits for its session, and the node reports that", asyn
     seeds: [`${site.url}/members`],
     scope: "Page",
     session: "later",
+    publish: true,
     limits: DEFAULT_CRAWL_LIMITS,
     delayMs: 0,
     perHost: 4,
@@ -226,7 +227,7 @@ test("a site that asks for another login is reported with the crawl and with the
     "/login": "<title>Log in</title><form>Password <input type=password><button>Log in</button></form>",
   });
   await saveSession("old", site.url);
-  const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "old", "--data", node.dataDir);
+  const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "old", "--publish", "--data", node.dataDir);
   expect(ended.stderr).toContain(
     `1 × login form although a saved session was used: save it again, such as ${site.url}`,
   );
