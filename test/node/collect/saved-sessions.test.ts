@@ -146,7 +146,15 @@ test.skipIf(!hasBrowser())("a user logs in through a browser window, and crawls 
   await pause(1_000);
   await page?.close();
   expect(await ended).toMatchObject({ exitCode: 0, stdout: "session window saved\n" });
-  const crawled = await runNodeCommand("crawl", `${site.url}/members`, "--session", "window", "--publish", "--data", node.dataDir);
+  const crawled = await runNodeCommand(
+    "crawl",
+    `${site.url}/members`,
+    "--session",
+    "window",
+    "--publish",
+    "--data",
+    node.dataDir,
+  );
   expect(crawled.stderr).toContain("finished: 1 page");
 });
 
@@ -191,7 +199,15 @@ test("a site that accepts only the latest cookie is open to later crawls, too", 
   });
   await saveSession("renewed", site.url);
   for (const _time of [1, 2]) {
-    const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "renewed", "--publish", "--data", node.dataDir);
+    const ended = await runNodeCommand(
+      "crawl",
+      `${site.url}/members`,
+      "--session",
+      "renewed",
+      "--publish",
+      "--data",
+      node.dataDir,
+    );
     expect(ended.stderr).toContain("finished: 1 page");
   }
 });
@@ -227,7 +243,15 @@ test("a site that asks for another login is reported with the crawl and with the
     "/login": "<title>Log in</title><form>Password <input type=password><button>Log in</button></form>",
   });
   await saveSession("old", site.url);
-  const ended = await runNodeCommand("crawl", `${site.url}/members`, "--session", "old", "--publish", "--data", node.dataDir);
+  const ended = await runNodeCommand(
+    "crawl",
+    `${site.url}/members`,
+    "--session",
+    "old",
+    "--publish",
+    "--data",
+    node.dataDir,
+  );
   expect(ended.stderr).toContain(
     `1 × login form although a saved session was used: save it again, such as ${site.url}`,
   );

@@ -56,7 +56,14 @@ test("seeds of the configuration, of a file and of the command line", async () =
   const [data, lists] = [stack.use(await tempDir("credentials")), stack.use(await tempDir("lists"))];
   const seedsFile = join(lists.path, "seeds.txt");
   await writeFile(seedsFile, seed("/listed/"));
-  const crawl = { collection: "default", scope: "Page", limits: DEFAULT_CRAWL_LIMITS, delayMs: 0, perHost: 4, publish: true } as const;
+  const crawl = {
+    collection: "default",
+    scope: "Page",
+    limits: DEFAULT_CRAWL_LIMITS,
+    delayMs: 0,
+    perHost: 4,
+    publish: true,
+  } as const;
   const crawls = [
     { ...crawl, name: "configured", seeds: [seed("/configured/"), other.url] },
     { ...crawl, name: "listed", seeds: [], seedsFile },
@@ -107,7 +114,17 @@ test("credentials follow a redirect from HTTP to HTTPS", async () => {
   await using node = await startArchiveNode({ env: { NODE_EXTRA_CA_CERTS: caFile } });
 
   const seed = `http://ada:spleen%40wort@${host}/members/`;
-  const ended = await runNodeCommand("crawl", seed, "--publish", "--scope", "prefix", "--delay", "0ms", "--data", node.dataDir);
+  const ended = await runNodeCommand(
+    "crawl",
+    seed,
+    "--publish",
+    "--scope",
+    "prefix",
+    "--delay",
+    "0ms",
+    "--data",
+    node.dataDir,
+  );
   expect(ended.exitCode).toBe(0);
   await using client = nodeClient(node.url, { ca: node.caPem });
   expect((await client.call(`/default/2100id_/https://${host}/members/next`)).text).toContain("200 for /members/next");

@@ -118,7 +118,9 @@ export class Table {
       const isAllowed = any(not(isRestrictedAtB), this.#relations.isPartner("C"));
       const fromB = all(readsB, isWanted, isAllowed, this.#isWhole("B", file));
       const fromA = all(selectsA, this.#getsFromSource("C", file));
-      this.#take("C", file, any(fromA, fromB), fromA === NO ? isRestrictedAtB : isRestricted);
+      // Only the source can tell a holder of its restricted copies that it has become public.
+      const isUntold = all(!this.#relations.areInContact("A", "C"), this.#showsRestricted("C"), EITHER);
+      this.#take("C", file, any(fromA, fromB), fromA === NO ? any(isRestrictedAtB, isUntold) : isRestricted);
     }
   }
 
@@ -178,15 +180,14 @@ export class Table {
 
   /** The holder accepts every opening that it is asked about. */
   consent(holder: Holder): void {
-    const wasPublic = this.#isPublic(holder);
     // A holder that the source refuses may distrust a lifting that B passes on.
     const hears = all(this.#hears[holder], any(!this.#relations.refuses(holder), EITHER));
     for (const file of FILES) {
       const copy = this.#copies[holder][file];
       // A source that has become public may also free the copies that arrived under `Federation`.
       const mayBeFreed = this.#isPublic(file === "own" ? "B" : "A") !== NO;
-      // It is left open whether restricted copies return at a former partner, or to a collection that is public by now.
-      const mayKeep = all(this.#relations.isPartner(holder), not(wasPublic));
+      // It is left open whether restricted copies return at a former partner, or to a collection that is declared public by now.
+      const mayKeep = all(this.#relations.isPartner(holder), this.#declared[holder] !== "Public");
       const stays = not(all(this.#standing === undefined, hears, any(mayKeep, not(copy.arrivedRestricted), EITHER)));
       copy.hidden = all(copy.hidden, stays);
       copy.hidesTarget = all(copy.hidesTarget, stays);
