@@ -125,7 +125,7 @@ test("a button that removes an entry leads to the preview, and changes nothing b
     "/other-archives": "Remove",
     "/invitations": "Revoke",
     "/crawls/sessions": "Delete",
-    "/_site/notes?collection=default&host=town.example": "Reset",
+    "/_site/notes?collection=default&host=town.example": "Delete the public fields…",
     "/collection?name=default": "Remove image",
     "/campaigns/settings?name=sample": "Delete campaign",
     [`/crawl?id=${id}`]: "Delete crawl",
