@@ -75,7 +75,7 @@ export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLong
   /** Folder for spools, on the same volume. */
   readonly spoolFolder: string;
   /** Awaited before a new entry is written to the journal. If it fails, the file is not added. */
-  readonly beforeCommit: (collection: string) => Promise<void>;
+  readonly beforeCommit: (collection: string, arriving?: Commit["entry"]) => Promise<void>;
   readonly listingHooks: Pick<ListingHooks, "announce">;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
@@ -528,7 +528,7 @@ async function store(
     };
     using _room = await deps.room.admit({ ...request, sizeBytes: size, isExempt });
     await announce(deps, commit, received);
-    await deps.beforeCommit(collection);
+    await deps.beforeCommit(collection, isReadAgain ? undefined : commit.entry);
     await received.keep();
     const { sequence } = await deps.index.commit(commit);
     deps.metrics.stored(commit);

@@ -39,7 +39,10 @@ export interface Opening {
 }
 
 export interface PageWithdrawalService
-  extends Pick<WithdrawnPages, "of" | "hiddenIn" | "withdraw" | "restore" | "hidden" | "digest" | "noticeFor"> {
+  extends Pick<
+    WithdrawnPages,
+    "of" | "hiddenIn" | "withdraw" | "carry" | "restore" | "hidden" | "digest" | "noticeFor"
+  > {
   /** The currently visible captures that a withdrawal would hide. */
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */

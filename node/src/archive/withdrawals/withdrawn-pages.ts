@@ -141,6 +141,11 @@ export class WithdrawnPages {
     return this.#sum === 0n ? "" : this.#sum.toString(16);
   }
 
+  /** Those that have withdrawals. */
+  get collections(): readonly string[] {
+    return [...this.#collections.keys()];
+  }
+
   /** Newest first. */
   of(collection: string): readonly WithdrawnPage[] {
     return this.#collections.get(collection)?.newestFirst() ?? [];
@@ -189,6 +194,16 @@ export class WithdrawnPages {
     const page = this.#collections.get(collection)?.get(id);
     if (page === undefined) throw new Error("a stored withdrawal cannot be read");
     return page;
+  }
+
+  /** Repeats a withdrawal where its content has moved. @returns false if that is withdrawn already @throws {StorageError} */
+  async carry(collection: string, page: StoredWithdrawal, author: string): Promise<boolean> {
+    if (this.#collections.get(collection)?.get(withdrawalId(page)) !== undefined) return false;
+    const { address, from, to, reason, tellReaders, skipInCrawls } = page;
+    const period = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
+    const stored = { address, ...period, reason: reason || "Withdrawn where it was before", tellReaders, skipInCrawls };
+    await this.withdraw(collection, stored, author);
+    return true;
   }
 
   /** Shows the captures again. @returns what had been withdrawn; `undefined` when nothing was @throws {StorageError} */

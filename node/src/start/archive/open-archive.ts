@@ -47,6 +47,7 @@ import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import { TrialList } from "../../archive/trials/trial-list.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
+import { carryWithdrawals } from "../../archive/withdrawals/moved-files.ts";
 import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
 import { TakedownIndexer } from "../../archive/withdrawals/takedown-indexer.ts";
 import { WithdrawalCounts } from "../../archive/withdrawals/withdrawal-counts.ts";
@@ -204,7 +205,10 @@ export function openArchive(parts: ArchiveParts): Archive {
     parts,
     { blobs, room, index, integrity, parser, fullText, fileEvents, withdrawalCounts },
     {
-      beforeCommit: (collection): Promise<void> => collectionHistory.beforeFile(collection),
+      beforeCommit: async (collection, arriving): Promise<void> => {
+        await collectionHistory.beforeFile(collection);
+        if (arriving !== undefined) await carryWithdrawals({ index, withdrawnPages }, arriving);
+      },
       onUnfinished: (): void => unfinished.wake(),
       noteLonger: ({ collection, hash }, longer): Promise<void> =>
         noteVersions(edits, collection, new Map([[hash, longer]])),

@@ -356,6 +356,7 @@ function pageWithdrawalService(
     of: (collection) => pages.of(collection),
     hiddenIn: (collection) => pages.hiddenIn(collection),
     withdraw: (...withdrawn) => pages.withdraw(...withdrawn),
+    carry: (...withdrawn) => pages.carry(...withdrawn),
     restore: async (collection, id, author) => {
       await erasures.end({ collection, id });
       return pages.restore(collection, id, author);

@@ -28,6 +28,7 @@ import { changeableCrawl, OF_CONTRIBUTORS } from "../../crawls/permissions.ts";
 import { CrawlId } from "../../crawls/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { successorOf } from "../records/address-change.ts";
+import { type CarryingNeeds, carryRestrictions } from "../records/carried-restrictions.ts";
 import { adoptionRefusal, frequencyOf, sitesOfSeeds } from "./crawl-seeds.ts";
 import { evidenceOf } from "./evidence-items.ts";
 import { browserSeeds } from "./remembered-browser.ts";
@@ -35,7 +36,7 @@ import { noteRunRequests } from "./run-requests.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
-type Needs = Pick<Services, "siteRecords" | "siteHistories" | "siteRuns" | "changes" | "settings">;
+type Needs = Pick<Services, "siteRecords" | "siteHistories" | "siteRuns"> & CarryingNeeds;
 type Records = readonly SiteRecord[];
 
 interface Selection {
@@ -172,8 +173,10 @@ export const SITE_CARE_OPERATIONS = {
     summary: "Follow sites that have moved",
     description:
       "Each new address becomes a site with the same description. The old one continues at it, and is no longer crawled.",
-    run: (needs, { collection, records }, call) => {
+    run: async (needs, { collection, records }, call) => {
       const pairs = records.map((one) => followed(needs, one));
+      for (const [{ site: old }, { site }] of pairs)
+        await carryRestrictions(needs, { ...old, collection }, site, call.author);
       const wanted = [...pairs.map(([old]) => old), ...pairs.map(([, next]) => next)];
       const distinct = [...Map.groupBy(wanted, ({ site }) => addressOfSite(site)).values()];
       return save(

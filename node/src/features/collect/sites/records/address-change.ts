@@ -2,6 +2,7 @@
  * Gives a site another address. The record of the old address stays and continues at the new one, so that its permanent link
  * keeps working. A site of which nothing was published is replaced instead.
  */
+
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import { addressOfSite, plainHost, type Site } from "../../../../contract/collections/site-address.ts";
 import { continuationText } from "../../../../contract/collections/site-continuation.ts";
@@ -12,6 +13,7 @@ import { OperationError } from "../../../../operations/errors.ts";
 import type { Call } from "../../../../operations/operation.ts";
 import { noteRunRequests } from "../care/run-requests.ts";
 import type { FeatureNeeds } from "../needs.ts";
+import { carryRestrictions } from "./carried-restrictions.ts";
 
 export interface NewAddress {
   readonly site: Site;
@@ -116,6 +118,7 @@ export async function changeAddress(
   else {
     const next = startingAt(successorOf(needs, record, to, record.frequency), to.url);
     const old: SiteChange = { site: record, set: { frequency: "never", continuesAt: { address } } };
+    await carryRestrictions(needs, record, to.site, author);
     if (result === "replaced") await siteRecords.replace(record, next, curator);
     else await siteRecords.change(collection, [old, next], curator);
     if (history.requestedMs !== undefined)
