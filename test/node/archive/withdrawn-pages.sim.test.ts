@@ -206,7 +206,10 @@ test("the withdrawal of a site with a query hides its pages whatever their other
   const others = ["id=70", "action=print&id=8", "action=print&id=70"];
   const urlOf = (query: string) => `http://town.example/club.php?${query}`;
   await archive.upload(gzipEach([...own, ...others].map((query) => page(urlOf(query), 2020, "club"))));
-  await archive.send("POST", PAGES, { address: "site://town.example/club.php?id=7*", reason: "request" });
+  const site = { address: "site://town.example/club.php?id=7*", reason: "request" };
+  const { id } = (await archive.send("POST", PAGES, site)).json as { id: string };
   const shown = (await archive.cdx("http://town.example/*")).map((line) => /php\?(\S+)/.exec(line)?.[1]);
   expect(shown.toSorted()).toEqual(others.toSorted());
+  await archive.send("DELETE", `${PAGES}/${id}`, undefined);
+  expect(await archive.cdx("http://town.example/*")).toHaveLength(own.length + others.length);
 });

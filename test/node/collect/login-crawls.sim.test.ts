@@ -44,6 +44,8 @@ test("a new crawl with a password needs a private collection, or --publish", asy
 
   await run("crawl", `${withPassword}/b`, "--collection", "closed");
   expect([await archive.shows("closed", `${site.url}/b`), await isPublic("/b", "closed")]).toEqual([true, false]);
+  await run("crawl", `${withPassword}/t`, "--collection", "default", "--trial");
+  expect(await run("trial", "keep", "--state", "any")).toContain("none was kept");
   await run("crawl", `${withPassword}/c`, "--collection", "default", "--publish");
   expect(await isPublic("/c")).toBe(true);
 });
@@ -58,7 +60,7 @@ test("a declared crawl with a password keeps its schedule, and its captures wait
   expect([await isPublic("/a"), (await trials()).length]).toEqual([false, 1]);
   expect(JSON.stringify(await archive.place.ask("status", {}))).toContain("login-crawl-held");
 
-  expect(await run("trial", "keep", "--state", "any")).toContain("no trial has ended");
+  expect(await run("trial", "keep", "--state", "any")).toContain("name each to keep it");
   expect(await run("trial", "keep", "members")).toContain("kept");
   await archive.until("the kept page", () => isPublic("/a"));
   await archive.configure({ crawls: [{ ...crawl, seeds: [`${site.url}/b`], headers: { Authorization: "Bearer a" } }] });
@@ -89,7 +91,9 @@ test("a collection that is closed only for a mistake does not count as private",
   await using stack = new AsyncDisposableStack();
   const { archive, run, withPassword } = await setUp(stack);
   await archive.declare({ name: "news", embargo: "6m" } as { name: string });
-  expect(await run("crawl", `${withPassword}/a`, "--collection", "news")).toContain("confirm with --publish");
+  await archive.declare({ name: "maps", visibilityRules: ["hide all"] });
+  for (const name of ["news", "maps"])
+    expect(await run("crawl", `${withPassword}/a`, "--collection", name)).toContain("confirm with --publish");
 });
 
 test("a seed that its list marks as private is kept only by name, and then cannot be marked again", async () => {

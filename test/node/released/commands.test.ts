@@ -19,6 +19,13 @@ type Changes = Readonly<Record<string, (recorded: Output) => Partial<Output>>>;
 /** Deliberate differences. Give the reason for each. */
 const CHANGED: Changes = {};
 
+/** The options that the changelog tells users to add. */
+const UPGRADE_STEPS: Readonly<Record<string, string>> = {
+  "withdraw <hash>": "--erase",
+  "withdraw <peer>": "--erase",
+  "crawl <site>/": "--collection default",
+};
+
 test("accepts every command, operand and option of the release", async () => {
   const parse = async (args: readonly string[]): Promise<unknown> => parseWith(await loadCommands(args[0]), args);
   const refused: string[] = [];
@@ -36,10 +43,10 @@ test("accepts every command, operand and option of the release", async () => {
 test("prints the output of the release, with its exit codes", async () => {
   const entries = readRecord("output");
   await using node = await startTestNode({ web: true });
-  const commands = entries.map(({ command }) => command);
+  const commands = entries.map(({ command }) => [command, UPGRADE_STEPS[command] ?? []].flat().join(" "));
   const outputs = await playScenario(commands, node, runCommandInProcess);
   for (const [at, recorded] of entries.entries()) {
-    const expected = { ...recorded, ...CHANGED[recorded.command]?.(recorded) };
+    const expected = { ...recorded, command: commands[at] ?? "", ...CHANGED[recorded.command]?.(recorded) };
     expect.soft(withoutAdditions(outputs[at]!, expected), recorded.command).toEqual(expected);
   }
 });

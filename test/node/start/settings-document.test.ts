@@ -66,7 +66,9 @@ beforeAll(async () => {
     [SETTINGS_VARIABLES.document]: folder,
     [SETTINGS_VARIABLES.credentials]: join(folder, name),
   });
-  operated = cleanUp.use(await operatedArchive(2, {}, environment));
+  operated = cleanUp.use(
+    await operatedArchive(2, { login: { issuer: "https://127.0.0.1:1", clientId: "archive", roles: [] } }, environment),
+  );
   const { members } = operated;
   [primary, replica] = members as [OperatedMember, OperatedMember];
   for (const { name } of members) await mkdir(join(folder, name));
@@ -216,10 +218,11 @@ test("an exported role does not return when it is deleted, and an exported site 
   const sites = [{ collection, host: "old.example", title: "Declared" }];
   await put(primary, ADMIN_PATHS.settings, documentOf(8, { roles: [role], sites }));
   const [record] = await place.ask("site-record-list", { collection, address: site.address });
-  expect(record).toMatchObject({ title: "Declared", continuesAt: { address: "new.example/" } });
+  expect(record).toMatchObject({ title: "Declared", continuesAt: { address: "new.example" } });
   await replacePrimary();
   await put(primary, ADMIN_PATHS.settings, documentOf(9, { sites: [] }));
   expect(JSON.stringify(await place.ask("login-role-list", {}))).not.toContain("staff");
+  await place.command("site", "remove", site.address, "--collection", collection);
 });
 
 test("the document of an earlier archive with this volume does not count, and the log level is that of the document", async () => {

@@ -12,6 +12,16 @@ import { tableOf } from "../table.ts";
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 const DONE = { start: "trial requested", keep: "kept", discard: "discarded" } as const;
 
+function withoutHeld<Trial extends { readonly isHeld?: boolean }>(trials: readonly Trial[]): readonly Trial[] {
+  const others = trials.filter(({ isHeld }) => isHeld !== true);
+  const held = trials.length - others.length;
+  if (held > 0) warn(`private or behind a login: ${held}. See trial list, and name each to keep it`);
+  return others;
+}
+
+const nothingDone = (ended: readonly unknown[]): string =>
+  ended.length > 0 ? "none was kept" : "no trial has ended with this state";
+
 const change = (action: keyof typeof DONE, description: string) =>
   archiveCommand({
     description: `${description} NAME is the address of a site, or the id of a crawl or a trial. Needs a running node.`,
@@ -25,12 +35,9 @@ const change = (action: keyof typeof DONE, description: string) =>
       const state = wanted === undefined ? undefined : oneOf("--state", [...SITE_STATES, "any"] as const, wanted);
       if ((state === undefined) === (typed.length === 0)) throw badUsage("give either names or --state");
       const { trials } = state === undefined ? { trials: [] } : await call("trial-list", { collection });
-      const ended = trials.filter(
-        (one) =>
-          !(one.isHeld && action === "keep") && one.stage === "ready" && (state === "any" || one.state === state),
-      );
-      const names = [...typed, ...ended.map(({ id, name }) => id ?? name)];
-      if (names.length === 0) return show({ done: [], refused: [] }, "no trial has ended with this state");
+      const ended = trials.filter((one) => one.stage === "ready" && (state === "any" || one.state === state));
+      const names = [...typed, ...(action === "keep" ? withoutHeld(ended) : ended).map(({ id, name }) => id ?? name)];
+      if (names.length === 0) return show({ done: [], refused: [] }, nothingDone(ended));
       const outcome = await call(`trial-${action}`, { collection, names });
       for (const { name, problem } of outcome.refused) warn(printable(`${name}: ${problem}`));
       await show(outcome, outcome.done.map((name) => `${printable(name)}: ${DONE[action]}`).join("\n"));

@@ -90,7 +90,8 @@ export function createCrawls(parts: CrawlsParts): Crawls {
     const entry = settings.get("collections", name)?.value;
     if (entry?.mirror !== undefined) return services.mirrorStates.all.get(name)?.rules?.access === "Private";
     const written = entry && services.collectionList.asWritten(entry);
-    return written?.access === "Private" && written.hasMistake !== true;
+    // Nobody reads one that is removed.
+    return written === undefined || (written.access === "Private" && written.hasMistake !== true);
   };
   const crawls: CrawlLifecycle = new CrawlLifecycle({
     isPrivate,

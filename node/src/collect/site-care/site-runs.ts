@@ -281,8 +281,10 @@ export class SiteRuns {
    */
   #toBegin(due: readonly SiteRecord[]): readonly SiteRecord[] {
     const hasRoom = ({ collection }: SiteRecord) => !this.#full.has(collection);
-    const busy = [...this.#runs.values()].map(({ site }) => site).filter(hasRoom);
-    const hosts = new Set(busy.map(({ host }) => plainHost(host)));
+    // A run that waits for a private collection takes no place.
+    const runs = [...this.#runs.values()].filter(({ obstacle }) => obstacle?.kind !== "login");
+    const busy = runs.map(({ site }) => site).filter(hasRoom);
+    const hosts = new Set(this.#runs.values().flatMap(({ site }) => (hasRoom(site) ? [plainHost(site.host)] : [])));
     const running = busy.length;
     for (const site of due.filter(hasRoom)) {
       if (busy.length >= Math.min(this.#places, running + BEGUN_PER_POLL)) break;

@@ -266,5 +266,6 @@ function withRestrictionsOf(valid: CollectionConfig | undefined, written: Member
     networks: (base.networks ?? []).filter((one) => Array.isArray(networks) && networks.includes(one)),
   };
   const restricted = stricterRules(base, readable);
-  return { name, ...restricted, ...(base.networks && { networks: restricted.networks ?? [] }) };
+  const mistake = restricted.access === "Private" && closedForNow(access).hasMistake === true && { hasMistake: true };
+  return { name, ...restricted, ...mistake, ...(base.networks && { networks: restricted.networks ?? [] }) };
 }

@@ -237,3 +237,11 @@ test.each(["utf8", "utf16le"] as const)("rows in %s continue across the pieces o
   expect(urls.map(asWritten)).toEqual(rows.map((_, at) => `${A}${at}`));
   expect(skipped.at(-1)).toMatchObject({ line: 2 + 3 * (skipped.length - 2) });
 });
+
+test.each(["Access", "Public/Private"])("a row that the column %s marks as private is skipped", (heading) => {
+  const list = readUrlList(
+    `URL,${heading}\nhttps://a.example/,Public\nhttps://b.example/,Private\nhttps://c.example/,`,
+  );
+  expect(list.urls.map(({ url }) => url)).toEqual(["https://a.example/", "https://c.example/"]);
+  expect(list.skipped).toContainEqual({ line: 3, text: "https://b.example/", reason: "private" });
+});

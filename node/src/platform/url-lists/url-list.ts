@@ -2,9 +2,11 @@
  * Reads lists of URLs as people give them: typed, pasted, or saved by spreadsheets and browsers. Pages, commands, seed
  * files and sources all use it. Pure.
  */
+
 import { type SeedCredentials, splitCredentials } from "../../model/crawls/seed-credentials.ts";
 import { type Bookmark, bookmarksIn, mayHaveBookmarks } from "./bookmarks.ts";
 import { isBinary, MAX_FILE_BYTES, textPieces, unpacked } from "./list-encoding.ts";
+import { privateRows } from "./marks.ts";
 import { replacedInPieces } from "./replace-in-pieces.ts";
 import { isWrittenAsUrl, type Layout, layoutOf, layoutOfRows, type Row, rowsOf } from "./tables.ts";
 import {
@@ -66,6 +68,7 @@ export const SKIP_REASONS: Readonly<Record<SkipReason, string>> = {
   column: "not in a column of URLs",
   binary: "not a text file: save it as CSV",
   hidden: "a hidden sheet",
+  private: "marked as private: clear the mark, or import the list as sites",
 };
 
 /** @param bytes - text or a workbook, plain or compressed with gzip. @throws {EncodingError}; as `unpacked` */
@@ -236,13 +239,17 @@ export function withLinks({ line, cells: shown, links }: SheetRow, columns: read
 }
 
 function* inTable(rows: Iterable<Row>, layout: Layout): Generator<ListEntry, void> {
+  const isPrivate = privateRows(layout.header?.cells ?? []);
   for (const row of rows) {
     if (row.text === "") continue;
-    const found = inRow(row, layout);
+    const found = marked(inRow(row, layout), isPrivate(row.cells));
     for (const one of found) yield isUrl(one) ? one : { ...one, line: row.line };
     if (found.length === 0) yield { line: row.line, text: row.text, reason: reasonOf(row, layout) };
   }
 }
+
+const marked = (found: readonly Found[], isPrivate: boolean): readonly Found[] =>
+  isPrivate ? found.map((one) => ({ text: isUrl(one) ? one.url : one.text, reason: "private" })) : found;
 
 const reasonOf = ({ text }: Row, { header }: Layout): SkipReason => (text === header?.text ? "header" : "no-url");
 

@@ -11,7 +11,7 @@ export interface ListedUrl {
 }
 
 export type SkipReason =
-  "header" | "no-url" | "not-web" | "password" | "too-long" | "ambiguous" | "column" | "binary" | "hidden";
+  "header" | "no-url" | "not-web" | "password" | "too-long" | "ambiguous" | "column" | "binary" | "hidden" | "private";
 
 export interface Refused {
   readonly text: string;

@@ -6,6 +6,7 @@
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { NewEdit } from "../../archive/edits/edits.ts";
 import { editOf } from "../../archive/settings/user-entries.ts";
+import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { Scheduler } from "../../platform/scheduling/scheduler.ts";
@@ -45,7 +46,12 @@ export function removeReplacedEntries({ services, ownIds, logger }: ReplacedEntr
         settings.of("user", "peers")?.get(key)?.blocked === true;
       const removals = KINDS.flatMap((kind) =>
         [...(settings.of("user", kind)?.keys() ?? [])]
-          .filter((key) => settings.get(kind, key)?.owner === "operator" && !(kind === "peers" && isKeptPeer(key)))
+          .filter(
+            (key) =>
+              settings.get(kind, key)?.owner === "operator" &&
+              isSame(settings, kind, key) &&
+              !(kind === "peers" && isKeptPeer(key)),
+          )
           .flatMap((key) => (kind === "siteCare" ? unscheduled(settings, key) : editOf(kind, key, null, "operator"))),
       );
       if (removals.length > 0) await edits.write(...removals);
@@ -73,4 +79,11 @@ function unscheduled(settings: ArchiveServices["settings"], key: string): readon
   if (own?.frequency === undefined) return [];
   const { frequency: _frequency, ...others } = own;
   return [editOf("siteCare", key, others, "operator")];
+}
+
+/** A source or a mirror of something else is refused for its name, and replaces nothing. */
+function isSame(settings: ArchiveServices["settings"], kind: (typeof KINDS)[number], key: string): boolean {
+  if (kind !== "sources" && kind !== "mirrors") return true;
+  const [own, declared] = (["user", "operator"] as const).map((owner) => membersOf(settings.of(owner, kind)?.get(key)));
+  return ["collection", "peer"].every((field) => own?.[field] === declared?.[field]);
 }

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import type { SeedCredentials } from "../../../model/crawls/seed-credentials.ts";
-import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
+import { formerGuess, inUnicode, unpacked } from "../../../platform/url-lists/list-encoding.ts";
 import {
   AS_SEEDS,
   candidatesOf,
@@ -39,8 +39,10 @@ export function seedListOf({ seeds, seedsFile, encoding }: Seeds): SeedList {
   const lists = [readUrlFields(seeds)];
   const unreadable: UnusableSeed[] = [];
   try {
-    if (seedsFile !== undefined)
-      lists.push(readUrlFile(inUnicode(readFileSync(seedsFile), encoding), undefined, AS_SEEDS));
+    const list = seedsFile === undefined ? undefined : unpacked(readFileSync(seedsFile));
+    // A crawl whose list needs an encoding and names none runs only if it has inherited one: see `crawl-definitions.ts`.
+    if (list !== undefined)
+      lists.push(readUrlFile(inUnicode(list, encoding ?? formerGuess(list)), undefined, AS_SEEDS));
   } catch (error) {
     unreadable.push({ text: seedsFile ?? "", reason: messageOf(error) });
   }

@@ -219,9 +219,9 @@ function isAbandoned({ definition, obstacle }: Candidate): boolean {
 }
 
 /** The sites of a shared crawl are ordered once in a run, with all their seeds. */
-function ordersOf({ entry, encoding }: CrawlDefinition, sites: readonly string[]): readonly SiteTask[] {
+function ordersOf({ entry }: CrawlDefinition, sites: readonly string[]): readonly SiteTask[] {
   if (sites.length === 0) return [];
-  const bySite = Map.groupBy(seedListOf({ ...(encoding && { encoding }), ...entry.value }).urls, siteOf);
+  const bySite = Map.groupBy(seedListOf(entry.value).urls, siteOf);
   return sites.map((site) => ({ site, key: "shared", seeds: bySite.get(site) ?? [] }));
 }
 

@@ -11,7 +11,7 @@ const AWAITED: Readonly<Record<CrawlObstacle["kind"], (subject: string) => strin
   proxy: (url) => `the password of the proxy ${url} is missing`,
   credentials: () => "the user name and password of a seed are missing",
   login: (name) =>
-    `it has a login, and the collection ${name} is not private, so its readers see the pages of earlier runs; make it private, or set publish`,
+    `it has a login, and the collection ${name} is not private, so its readers see the pages of earlier runs; make it private, or use a crawl or campaign with publish`,
   browser: () => "the crawl waits for a browser",
 };
 

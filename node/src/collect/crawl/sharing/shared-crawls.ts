@@ -226,8 +226,7 @@ function newShared(config: CrawlConfig, campaign: string): Shared {
     polledByMs: new Map(),
     held: new Map(),
     isConfirmed: false,
-    // A list that needs an encoding and names none runs only if it has inherited this one.
-    sites: [...new Set(seedListOf({ encoding: "windows-1252", ...config }).urls.map(siteOf))],
+    sites: [...new Set(seedListOf(config).urls.map(siteOf))],
     begunMs: 0,
     polledMs: Number.NEGATIVE_INFINITY,
   };

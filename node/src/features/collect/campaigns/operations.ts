@@ -24,7 +24,7 @@ import { inUnicode } from "../../../platform/url-lists/list-encoding.ts";
 import { CampaignStatusSchema, OffersSchema } from "../../../protocol/campaign-status.ts";
 import { downloadsWith, readReport } from "../../downloads.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "../crawls/incomplete-pages.ts";
-import { OF_CONTRIBUTORS } from "../crawls/permissions.ts";
+import { OF_CONTRIBUTORS, requireNamedCollection } from "../crawls/permissions.ts";
 import type { SeedInput } from "./campaign-service.ts";
 import { seedsText } from "./downloads.ts";
 import { invalid } from "./errors.ts";
@@ -180,8 +180,11 @@ export const CAMPAIGN_OPERATIONS = {
       "administrators can invite peers and allow other networks.",
     input: Type.Object({ creation: CreationSchema, seeds }),
     output: Type.Object({ name, ...SeedChangeSchema.properties }),
-    run: async (needs, { creation, seeds }, { caller, author, isLocal }) =>
-      needs.campaigns.create(isLocal ? creation : authorizedCreation(needs, creation, caller), seedsIn(seeds), author),
+    run: async (needs, { creation, seeds }, { caller, author, isLocal }) => {
+      requireNamedCollection(needs, creation, caller);
+      const allowed = isLocal ? creation : authorizedCreation(needs, creation, caller);
+      return needs.campaigns.create(allowed, seedsIn(seeds), author);
+    },
   }),
   "campaign-set": operation({
     ...CHANGING,

@@ -12,8 +12,7 @@ import type {
   RetryCommand,
 } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlRequestSchema, Patterns, Schedule } from "../../../collect/crawl/crawl-service.ts";
-import { CrawlError, checkDeletable } from "../../../collect/crawl/errors.ts";
-import { unnamedCollectionProblem } from "../../../contract/collections/default-choice.ts";
+import { checkDeletable } from "../../../collect/crawl/errors.ts";
 import { ScheduleZoneInput, scheduleText } from "../../../contract/config/time-zone.ts";
 import { crawlName, cutOffBy } from "../../../model/crawls/crawl-requests.ts";
 import { OperationError } from "../../../operations/errors.ts";
@@ -22,7 +21,14 @@ import { entryRemoved } from "../../../operations/preview.ts";
 import type { Services } from "../../services.ts";
 import { type BrowserNeeds, browserSeeds, rememberBrowser } from "../sites/care/remembered-browser.ts";
 import { INCOMPLETE_PAGES, incompletePages } from "./incomplete-pages.ts";
-import { authorizedRequest, changeableCrawl, OF_CONTRIBUTORS, visibleCrawl, visibleCrawls } from "./permissions.ts";
+import {
+  authorizedRequest,
+  changeableCrawl,
+  OF_CONTRIBUTORS,
+  requireNamedCollection,
+  visibleCrawl,
+  visibleCrawls,
+} from "./permissions.ts";
 import { CrawlId, CrawlStatusSchema, SHOWN_SETTINGS } from "./schemas.ts";
 
 export type CrawlNeeds = Pick<Services, "access" | "crawls" | "webUrl"> &
@@ -66,9 +72,7 @@ async function statusOf({ crawls }: CrawlNeeds, id: string, call: Call): Promise
 }
 
 function start(needs: CrawlNeeds, wanted: CrawlRequest, { caller, author, isLocal }: Call): Promise<string> {
-  const all = wanted.collection === undefined ? needs.access.allWritable(caller) : [];
-  const problem = unnamedCollectionProblem(all[0]?.name, all);
-  if (problem !== undefined) throw new CrawlError("SETTING_INVALID", { reason: problem });
+  requireNamedCollection(needs, wanted, caller);
   return needs.crawls.start(isLocal ? wanted : authorizedRequest(needs, wanted, caller), author);
 }
 

@@ -1,4 +1,5 @@
 /** Who may see, start and change a crawl. */
+
 import { requireRole } from "../../../archive/access.ts";
 import { type Caller, hasRole, type Role } from "../../../archive/caller.ts";
 import type {
@@ -10,6 +11,7 @@ import type {
 } from "../../../collect/crawl/crawl-service.ts";
 import { CrawlError } from "../../../collect/crawl/errors.ts";
 import type { CrawlLifecycle } from "../../../collect/crawl/lifecycle/crawl-lifecycle.ts";
+import { unnamedCollectionProblem } from "../../../contract/collections/default-choice.ts";
 import { DEFAULT_POLITENESS } from "../../../contract/settings/crawls.ts";
 import { OperationError } from "../../../operations/errors.ts";
 import type { Services } from "../../services.ts";
@@ -40,6 +42,17 @@ export function roleFor(
 export function requireRoleFor(crawl: Parameters<typeof roleFor>[0], caller: Caller): void {
   const role = roleFor(crawl);
   if (role !== undefined) requireRole(caller, role);
+}
+
+/** For new crawls and campaigns. @throws {CrawlError} `SETTING_INVALID` */
+export function requireNamedCollection(
+  { access }: Pick<Parts, "access">,
+  wanted: { readonly collection?: string | undefined },
+  caller: Caller,
+): void {
+  const all = wanted.collection === undefined ? access.allWritable(caller) : [];
+  const reason = unnamedCollectionProblem(all[0]?.name, all);
+  if (reason !== undefined) throw new CrawlError("SETTING_INVALID", { reason });
 }
 
 /**

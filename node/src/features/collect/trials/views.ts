@@ -65,7 +65,8 @@ export function trialOfCrawl({ trials }: TrialLookup, crawl: CrawlStatus): Trial
   const { id: name, collection, isOver, pages, obstacle, seed: url, timestamp } = crawl;
   const trial = trials.get(crawl.trialId ?? "");
   const isOnTrial = crawl.settings.trial === true;
-  const known = { collection, kind: "crawl", name, title: crawlName(crawl), isOnTrial, pages } as const;
+  const held = crawl.hold && { isHeld: true };
+  const known = { collection, kind: "crawl", name, title: crawlName(crawl), isOnTrial, pages, ...held } as const;
   if (!isUndecided(trial)) return isOnTrial ? { ...known, stage: "discarded" } : undefined;
   if (!isOver) return { ...known, id: trial.id, stage: "running", ...(obstacle && { obstacle }) };
   const start = timestamp !== undefined && { start: { url, timestamp } };

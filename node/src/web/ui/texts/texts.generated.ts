@@ -1683,6 +1683,7 @@ export interface Texts {
         readonly "no-url": string;
         readonly "not-web": string;
         readonly password: string;
+        readonly private: string;
         readonly "too-long": string;
         readonly ambiguous: string;
         readonly column: string;

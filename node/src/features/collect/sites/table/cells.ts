@@ -19,6 +19,7 @@ import {
 import { type CrawlOptions, crawlFieldsOf, withCrawlFields } from "../../../../contract/settings/crawl-fields.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
 import type { Continuation } from "../../../../contract/settings/sites.ts";
+import { plainWord } from "../../../../platform/url-lists/marks.ts";
 import { tidied } from "../../../../platform/url-lists/url-list.ts";
 import { csvLine } from "../../../../web/responses/csv.ts";
 import { lengthProblem } from "./cell-lengths.ts";
@@ -77,13 +78,6 @@ const FREQUENCY_WORDS: Readonly<Record<SiteFrequency, RegExp>> = {
 const CONTROLS = /(?![\n\t])\p{Cc}/gu;
 const YES = /^(?:yes|y|true|on|x|1|ja|wahr|oui|vrai)$/i;
 const NO = /^(?:no|n|false|off|0|nein|falsch|non|faux|-|)$/i;
-
-/** Only the letters and digits of a word, without case and accents. */
-export const plainWord = (text: string): string =>
-  text
-    .normalize("NFKD")
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}]/gu, "");
 
 export const headingOf = (field: string): string => separated(field, "_");
 

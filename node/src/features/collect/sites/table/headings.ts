@@ -1,8 +1,9 @@
 /** Decides, by their headings, which columns of an imported spreadsheet fill which fields of a site, such as its title. Pure. */
+
+import { markingsOf, plainWord } from "../../../../platform/url-lists/marks.ts";
 import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import { isWrittenAsUrl } from "../../../../platform/url-lists/tables.ts";
-import { COLUMNS, type Column, plainWord } from "./cells.ts";
-import { markingsOf } from "./marks.ts";
+import { COLUMNS, type Column } from "./cells.ts";
 
 /**
  * The headings that an import accepts for a field besides the field's own name, separated by spaces. If several columns match,

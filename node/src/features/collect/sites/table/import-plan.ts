@@ -7,6 +7,7 @@ import type { PlannedSite } from "../../../../archive/collections/site-records.t
 import { addressOfSite, type ParsedSite, parseSite } from "../../../../contract/collections/site-address.ts";
 import type { SiteRecord } from "../../../../contract/collections/site-record.ts";
 import type { SiteFrequency } from "../../../../contract/settings/site-care.ts";
+import { type Mark, marksOf } from "../../../../platform/url-lists/marks.ts";
 import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import type { Row } from "../../../../platform/url-lists/tables.ts";
 import { entriesOfField, isUrl, printable, SKIP_REASONS } from "../../../../platform/url-lists/url-list.ts";
@@ -14,7 +15,6 @@ import { unescapedCell } from "../../../../web/responses/csv.ts";
 import { MAX_CELL_CHARS } from "./cell-lengths.ts";
 import { type Cells, COLUMNS, type Column, cellsOf, headingOf, patchOf, siteUrlOf, type TypedPatch } from "./cells.ts";
 import { columnsOf, type ReadColumn } from "./headings.ts";
-import { type Mark, marksOf } from "./marks.ts";
 import type { ImportedRow, ImportReport } from "./schemas.ts";
 
 /**
@@ -184,7 +184,7 @@ function reportedRow(place: Place, { before, after, changed, problem }: PlannedS
       changes: [],
     };
   }
-  if (before !== undefined && changed.length === 0) return undefined;
+  if (before !== undefined && changed.length === 0 && before.isHeld === after.isHeld) return undefined;
   const textsOf = (record: SiteRecord) => ({ ...cellsOf(record), url: siteUrlOf(record) });
   const next = textsOf(after);
   const last: Cells & { readonly url: string } = before ? textsOf(before) : { show: "listed", url: next.url };

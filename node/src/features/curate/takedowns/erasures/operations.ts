@@ -3,6 +3,7 @@
 import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
+import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../model/takedowns/address-in-time.ts";
 import { type ErasureStatus, ErasureStatusSchema } from "../../../../model/takedowns/page-erasure.ts";
 import { TAKEDOWN_FIELDS } from "../../../../model/takedowns/page-withdrawal.ts";
@@ -52,16 +53,27 @@ export const ERASURE_OPERATIONS = {
     run: async (needs, { loseRevisits, skipHolders: skipsHolders = false, ...input }, call) => {
       const { collection } = input;
       const page = checkedPage(needs, input);
-      const effects = await pageErasureEffects(needs, collection, page, call.signal);
-      const { revisits = 0, areRevisitsCut: isCut = false } = effects;
-      if ((revisits > 0 || isCut) && loseRevisits !== true)
-        throw new ErasureError("REVISITS_LOST", { revisits, isCut });
+      const variants = (await needs.withdrawnPages.variantsOf(collection, page, call.signal)).map((address) => ({
+        ...page,
+        address,
+      }));
+      for (const one of [page, ...variants]) {
+        const { revisits = 0, areRevisitsCut: isCut = false } = await pageErasureEffects(
+          needs,
+          collection,
+          one,
+          call.signal,
+        );
+        if ((revisits > 0 || isCut) && loseRevisits !== true)
+          throw new ErasureError("REVISITS_LOST", { revisits, isCut });
+      }
       const earlier = needs.withdrawnPages
         .of(collection)
         .find((one) => one.address === page.address && one.from === page.from && one.to === page.to);
       const { tellReaders = earlier?.tellReaders ?? true } = input;
       const { id } = await withdrawPage.run(needs, { ...input, tellReaders }, call);
       const request = { ...page, collection, id, reason: input.reason, author: call.author, skipsHolders };
+      for (const one of variants) await needs.erasures.request({ ...request, ...one, id: withdrawalId(one) });
       return shownTo(call, await needs.erasures.request(request));
     },
     preview: async (needs, input, call) => {

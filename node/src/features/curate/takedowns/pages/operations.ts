@@ -181,8 +181,10 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       const period = { ...(page.from && { since: page.from }), ...(page.to && { until: page.to }) };
       await peers?.send({ address: page.address, ...period, reason: page.reason }, author);
       const partOf = withdrawal.partOf ?? `${collection}/${page.id}`;
-      for (const address of await withdrawnPages.variantsOf(collection, page, signal))
+      for (const address of await withdrawnPages.variantsOf(collection, page, signal)) {
         await withdrawnPages.withdraw(collection, { ...withdrawal, tellReaders, address, partOf }, author);
+        await peers?.send({ address, ...period, reason: page.reason }, author);
+      }
       await untilAborted(needs.pageFiles.attachOrphans(collection, signal), AbortSignal.timeout(ORPHANS_MS));
       const { captures, isCut } = await withdrawnPages.covered(collection, page, signal);
       const stillIn = await withdrawnPages.stillShownIn(collection, page, collectionsFor(needs, call), signal);
@@ -218,9 +220,13 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     }),
     output: WithdrawnPageSchema,
     ...adminOf("collection"),
-    run: async ({ withdrawnPages }, { collection, id }, { author }) => {
+    run: async ({ withdrawnPages }, { collection, id }, { author, signal }) => {
       const page = await withdrawnPages.restore(collection, id, author);
       if (page === undefined) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection });
+      const variants = new Set(await withdrawnPages.variantsOf(collection, page, signal));
+      for (const one of withdrawnPages.of(collection))
+        if (variants.has(one.address) && one.partOf === `${collection}/${id}`)
+          await withdrawnPages.restore(collection, one.id, author);
       return viewOf(page);
     },
     preview: async (needs, { collection, id }, { caller, signal }) => {

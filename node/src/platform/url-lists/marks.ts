@@ -1,5 +1,11 @@
 /** Reads the columns in which the spreadsheets of other services mark a seed as private or inactive. Pure. */
-import { plainWord } from "./cells.ts";
+
+/** Only the letters and digits of a word, without case and accents. */
+export const plainWord = (text: string): string =>
+  text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]/gu, "");
 
 export type Mark = "private" | "inactive";
 
@@ -21,7 +27,7 @@ const MARKINGS: readonly Marking[] = [
   {
     marks: "private",
     heading:
-      /^(?:seed|is)?(?:access(?:level|rights|type)?|visibility|visible|public|publiclyvisible|publish(?:ed)?|zugang|zugriff|sichtbar(?:keit)?|offentlich)$/,
+      /^(?:seed|is)?(?:access(?:level|rights|type)?|visibility|visible|public|publicprivate|privatepublic|publiclyvisible|publish(?:ed)?|zugang|zugriff|sichtbar(?:keit)?|offentlich)$/,
     applies: (word) => !YES.test(word) && !OPEN.test(word),
   },
   {
@@ -44,4 +50,11 @@ export const markingsOf = (heading: string): readonly Marking[] => MARKINGS.filt
 export function marksOf(markings: readonly Marking[], cell: string): readonly Mark[] {
   const word = markings.length === 0 ? "" : plainWord(cell.slice(0, 100));
   return markings.flatMap(({ marks, applies }) => (word !== "" && applies(word) ? marks : []));
+}
+
+/** @returns whether a row below these headings is marked as private */
+export function privateRows(headings: readonly string[]): (cells: readonly string[]) => boolean {
+  const columns = headings.map((heading, at) => ({ at, markings: markingsOf(plainWord(heading.slice(0, 100))) }));
+  const marking = columns.filter(({ markings }) => markings.length > 0);
+  return (cells) => marking.some(({ at, markings }) => marksOf(markings, cells[at] ?? "").includes("private"));
 }
