@@ -12,8 +12,11 @@ import { tableOf } from "../table.ts";
 const COLLECTION = { "--collection NAME": "Default: `default`." } as const;
 const DONE = { start: "trial requested", keep: "kept", discard: "discarded" } as const;
 
-function withoutHeld<Trial extends { readonly isHeld?: boolean }>(trials: readonly Trial[]): readonly Trial[] {
-  const others = trials.filter(({ isHeld }) => isHeld !== true);
+function withoutHeld<Trial extends { readonly isHeld?: boolean }>(
+  trials: readonly Trial[],
+  action: keyof typeof DONE,
+): readonly Trial[] {
+  const others = trials.filter(({ isHeld }) => isHeld !== true || action !== "keep");
   const held = trials.length - others.length;
   if (held > 0) warn(`private or behind a login: ${held}. See trial list, and name each to keep it`);
   return others;
@@ -36,7 +39,7 @@ const change = (action: keyof typeof DONE, description: string) =>
       if ((state === undefined) === (typed.length === 0)) throw badUsage("give either names or --state");
       const { trials } = state === undefined ? { trials: [] } : await call("trial-list", { collection });
       const ended = trials.filter((one) => one.stage === "ready" && (state === "any" || one.state === state));
-      const names = [...typed, ...(action === "keep" ? withoutHeld(ended) : ended).map(({ id, name }) => id ?? name)];
+      const names = [...typed, ...withoutHeld(ended, action).map(({ id, name }) => id ?? name)];
       if (names.length === 0) return show({ done: [], refused: [] }, nothingDone(ended));
       const outcome = await call(`trial-${action}`, { collection, names });
       for (const { name, problem } of outcome.refused) warn(printable(`${name}: ${problem}`));
