@@ -37,7 +37,7 @@ async function copied(collection: string, name: string): Promise<SampleFile> {
 }
 
 async function remove(collection: string, file: SampleFile, how: "trash" | "takedown"): Promise<void> {
-  await owner.api.withdraw(`${file.sha256}${how === "trash" ? "?trash=true" : ""}`, collection);
+  await (how === "trash" ? owner.api.trash(file.sha256, collection) : owner.api.withdraw(file.sha256, collection));
   await owner.untilHolder(collection, holder, { state: "confirmed" });
   await holder.untilShown(collection, file.urls[0], false);
 }
@@ -112,7 +112,12 @@ test("only the files with a withdrawn page wait, and only while it is withdrawn"
   const { id } = await owner.place.ask("withdraw-page", page);
   for (const file of [hidden, other]) await remove("wrong", file, "trash");
   await expectCopied("right", other);
-  await expectHeldBack("right", hidden);
+  // The withdrawal follows the file. The holder also remembers it when the owner lifts that one.
+  await owner.upload("right", hidden);
+  expect(await owner.shows("right", hidden.urls[0])).toBe(false);
+  await owner.place.ask("withdrawn-page-restore", { collection: "right", id });
+  await holder.untilPending("right", { kind: "opening", files: 1, restrictedFiles: 1 });
+  expect(await holder.shows("right", hidden.urls[0])).toBe(false);
   await owner.place.ask("withdrawn-page-restore", { collection: "wrong", id });
   await holder.untilShown("right", hidden.urls[0]);
 });
@@ -167,7 +172,7 @@ test.each([
 test("a policy copies a file that is in the trash of another collection", async () => {
   const file = sampleFile({ name: "leaflet", pages: 1 });
   await holder.upload("default", file);
-  await holder.api.withdraw(`${file.sha256}?trash=true`, "default");
+  await holder.api.trash(file.sha256, "default");
   for (const archive of [owner, holder]) await archive.declare({ name: "copies" });
   await holder.place.ask("policy-add", { name: "copies", include: ["copies"], intervalSeconds: 1 });
   await expectCopied("copies", file);

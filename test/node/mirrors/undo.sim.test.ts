@@ -26,7 +26,7 @@ async function trash(name: string): Promise<void> {
 }
 
 async function trashFile({ sha256, urls }: SampleFile, name = "news"): Promise<void> {
-  await owner.api.withdraw(`${sha256}?trash=true`, name);
+  await owner.api.trash(sha256, name);
   await holder.untilShown(name, urls[0], false);
 }
 

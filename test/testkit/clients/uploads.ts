@@ -113,6 +113,10 @@ export class NodeArchive implements AsyncDisposable {
     });
   }
 
+  trash(hash: string, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
+    return this.send("DELETE", `/api/v1/collections/${collection}/warcs/${hash}?trash=true`);
+  }
+
   async withdraw(hash: string, collection = DEFAULT_COLLECTION): Promise<NodeResponse> {
     const path = `/api/v1/collections/${collection}/warcs/${hash}`;
     const response = await this.send("DELETE", `${path}?erase=true`);
