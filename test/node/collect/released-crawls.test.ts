@@ -13,7 +13,9 @@ import { tempDir } from "../../testkit/temp-dir.ts";
 
 test("a list keeps its encoding, and a crawl with a password goes on, on trial", { timeout: 240_000 }, async () => {
   await using stack = new AsyncDisposableStack();
-  const site = stack.use(await startWebsite((path) => (path.includes(".") ? undefined : "<p>Choir"), "127.0.9.1"));
+  const site = stack.use(
+    await startWebsite((path) => (path.includes(".") ? undefined : `<p>Choir ${path}`), "127.0.9.1"),
+  );
   const seedsFile = join(stack.use(await tempDir("lists")).path, "seeds.txt");
   await writeFile(seedsFile, `${site.url}/chöre`, "latin1");
   const { archive } = await MirrorArchive.startAll(stack, killable("archive", await releasedProgram("52d0ad522")));
