@@ -128,6 +128,8 @@ async function settings(node: ArchiveNodeProcess): Promise<string> {
     // No schema can describe a valid date. The other operations with dates get generated ones: see `refusing`.
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/check"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
     '[[operations]]\ninclude-name = "GET /api/v1/collections/{collection}/missing"\nparameters = { "query.timestamp" = "2014-05-31" }\n',
+    // No schema can describe the names of encodings.
+    '[[operations]]\ninclude-name = "POST /api/v1/url-lists"\nparameters = { "query.encoding" = "windows-1251" }\n',
     ...DISABLED.map((name) => `[[operations]]\ninclude-name = "${name}"\nenabled = false\n`),
     // Keeps the file that the other requests use.
     `[[operations]]\ninclude-name = "DELETE /api/v1/collections/{name}/warcs/{hash}"\nparameters = { "path.hash" = "${await store("http://example.net/")}" }\n`,
