@@ -273,7 +273,7 @@ test("the preview gives file names only in collections that the caller administe
   });
   const { text } = await library.api
     .withToken(token)
-    .send("POST", "/api/v1/operations/withdraw.preview", { collection: "default", hash: short.sha256 });
+    .send("POST", "/api/v1/operations/withdraw.preview", { erase: true, collection: "default", hash: short.sha256 });
   expect(text).toContain(
     JSON.stringify({
       code: "other-file",
