@@ -81,5 +81,5 @@ test("the erasure of a site with a query reaches its pages whatever their other 
   await archive.place.ask("erase-page", { collection, address: "site://town.example/club.php?id=7*", reason });
   const states = async () => (await archive.place.ask("erasure-list", { collection })).map(({ state }) => state);
   await archive.until("the erasures", async () => (await states()).join() === "complete,complete");
-  expect(await filesWithWord([archive.place.dataDir], "quillwort")).toEqual([]);
+  expect(filesWithWord([archive.place.dataDir], "quillwort")).toEqual([]);
 });

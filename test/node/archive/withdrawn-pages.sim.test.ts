@@ -208,7 +208,7 @@ test("the withdrawal of a site with a query hides its pages whatever their other
   await archive.upload(gzipEach([...own, ...others].map((query) => page(urlOf(query), 2020, "club"))));
   const site = { address: "site://town.example/club.php?id=7*", reason: "request" };
   const { id } = (await archive.send("POST", PAGES, site)).json as { id: string };
-  const shown = (await archive.cdx("http://town.example/*")).map((line) => /php\?(\S+)/.exec(line)?.[1]);
+  const shown = (await archive.cdx("http://town.example/*")).map((line) => /php\?(\S+)/.exec(line)?.[1] ?? "");
   expect(shown.toSorted()).toEqual(others.toSorted());
   await archive.send("DELETE", `${PAGES}/${id}`, undefined);
   expect(await archive.cdx("http://town.example/*")).toHaveLength(own.length + others.length);

@@ -81,7 +81,7 @@ test("when its collection is opened, a crawl with a password is held, and its ea
   await archive.declare({ name: "closed", access: "Public" });
   await world.pass("1m");
   expect(JSON.stringify(await archive.place.ask("status", {}))).toContain("login-pages-published");
-  const [{ id = "" } = {}] = await archive.place.ask("crawl-list", {});
+  const id = (await archive.place.ask("crawl-list", {}))[0]?.id ?? "";
   await archive.place.ask("crawl-repeat", { id });
   await world.pass("1m");
   expect(await trials("closed")).toHaveLength(1);

@@ -10,7 +10,8 @@ export const hasBareMinutes = (age: string): boolean => /\d ?m(?![a-z])/.test(ag
 
 /** @returns the first such age, as it is typed */
 export function bareMinutesIn({ embargo, visibilityRules }: TypedAges): string | undefined {
-  const options = [visibilityRules ?? []].flat().flatMap((rule) => String(rule).trim().split(/\s+/).slice(2));
+  const rules = [visibilityRules].flat().filter((rule) => typeof rule === "string");
+  const options = rules.flatMap((rule) => rule.trim().split(/\s+/).slice(2));
   const ages = options.flatMap((option) => /^(?:newer|older)=(.*)/.exec(option)?.[1] ?? []);
   return [typeof embargo === "string" ? embargo : "", ...ages].find(hasBareMinutes);
 }
