@@ -381,7 +381,7 @@ test("policies", async () => {
 
 test("campaigns", async () => {
   const [name, seeds, more] = ["rescue", [await startGuardedSite()], [await startOpenSite()]];
-  await call(owner, "campaign-create", { creation: {}, seeds: more });
+  await call(owner, "campaign-create", { creation: {}, seeds: more }, { refusal: "name the collection" });
   await owner.place.ask("campaign-create", { creation: { name, collection: "staff", invite: [partner.id] }, seeds });
   await call(partner, "campaign-accept", { peer: owner.id, campaign: name, acceptance: {} });
   await call(owner, "campaign-set", { name, options: {} });

@@ -52,7 +52,12 @@ async function call(method: string, path: string, body?: object, etag?: string |
 }
 
 async function crawl(more: object): Promise<Sample> {
-  const id = await sendNodeCommand(node.dataDir, "crawl-start", { seed: `${site.url}/`, schedule, ...more });
+  const id = await sendNodeCommand(node.dataDir, "crawl-start", {
+    seed: `${site.url}/`,
+    collection: "default",
+    schedule,
+    ...more,
+  });
   return [`crawls/${id}`, undefined, { seeds: [`${site.url}/a`, `${site.url}/b`] }];
 }
 
