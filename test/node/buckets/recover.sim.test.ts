@@ -76,7 +76,7 @@ test("a collection that was deleted three backups ago comes back with its last r
   await takeDown(owner, kept.urls[2]);
   await withdraw(owner, "news", illegal);
   await owner.upload("news", late);
-  expect((await collection(owner, "remove", "news", "--dry-run")).stdout).toMatch(
+  expect((await collection(owner, "remove", "news", "--erase", "--dry-run")).stdout).toMatch(
     /keep them until about \d{4}-07-01.*undone only from a backup/s,
   );
   await remove(owner, "news", kept, late);
