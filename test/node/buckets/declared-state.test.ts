@@ -152,7 +152,7 @@ test("a promoted replica has all state", async () => {
   await appendEdits(zero, [...probes("kept", ALL_KINDS), ...probes("removed", PERMITTING_KINDS), ...peers]);
   await archive.publish({});
   const [atZero, atOne] = await Promise.all([zero.start(), one.start()]);
-  await enterSecrets(zero.place.node, site);
+  await enterSecrets(zero.place.node, site, { publish: true });
   await saveLogin(zero.place, "removed");
   expect((await atZero.get("/api/v1/members/secrets")).status).toBe(401);
   expect((await atZero.upload(promised.bytes)).status).toBe(201);

@@ -25,7 +25,11 @@ export async function saveWebhook(admin: LoggedIn, site: Website): Promise<void>
 }
 
 /** The node must allow the host of the site in `allowInBrowser`. */
-export async function enterSecrets(node: TestNode, site: Website): Promise<void> {
+export async function enterSecrets(
+  node: TestNode,
+  site: Website,
+  ofCrawl: { readonly publish?: true } = {},
+): Promise<void> {
   const admin = await logIn(node);
   const source = { new: "true", name: "signed", collection: "default", urls: `${site.url}/a.warc?sig=${SECRET_WORD}` };
   const credentials = { [site.url]: `ann:${SECRET_WORD}` };
@@ -33,7 +37,7 @@ export async function enterSecrets(node: TestNode, site: Website): Promise<void>
     login: () => saveLogin(node, "club"),
     notification: () => saveWebhook(admin, site),
     source: async () => expect(await admin.send("/source?type=urls", "/source?type=urls", source)).toBe(303),
-    crawl: () => sendNodeCommand(node.dataDir, "crawl-start", { seed: site.url, credentials }),
+    crawl: () => sendNodeCommand(node.dataDir, "crawl-start", { seed: site.url, credentials, ...ofCrawl }),
   };
   for (const enter of Object.values(entries)) await enter();
 }
