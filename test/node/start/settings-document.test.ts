@@ -26,6 +26,7 @@ const WAIT = { deadlineMs: 60_000 };
 const NEWS = { name: "news", access: "Public", embargoSeconds: 0, exclude: [] };
 const FILE = sampleFile({ name: "news", pages: 2 });
 const SECRET = "https://hook.example/very-secret";
+const ISSUER = "https://127.0.0.1:1";
 const CREDENTIALS = { chat: { url: Buffer.from(SECRET).toString("base64") } };
 const cleanUp = new AsyncDisposableStack();
 let folder: string;
@@ -67,7 +68,7 @@ beforeAll(async () => {
     [SETTINGS_VARIABLES.credentials]: join(folder, name),
   });
   operated = cleanUp.use(
-    await operatedArchive(2, { login: { issuer: "https://127.0.0.1:1", clientId: "archive", roles: [] } }, environment),
+    await operatedArchive(2, { login: { issuer: ISSUER, clientId: "archive", roles: [] } }, environment),
   );
   const { members } = operated;
   [primary, replica] = members as [OperatedMember, OperatedMember];
@@ -216,7 +217,8 @@ test("an exported role does not return when it is deleted, and an exported site 
   await place.ask("login-role-add", role);
   await place.ask("site-record-change", { collection, sites: [site] });
   const sites = [{ collection, host: "old.example", title: "Declared" }];
-  await put(primary, ADMIN_PATHS.settings, documentOf(8, { roles: [role], sites }));
+  await put(primary, ADMIN_PATHS.settings, documentOf(8, { roles: [role], sites }, { loginIssuer: ISSUER }));
+  expect(await place.ask("login-role-list", {})).toMatchObject([{ group: "staff", owner: "operator" }]);
   const [record] = await place.ask("site-record-list", { collection, address: site.address });
   expect(record).toMatchObject({ title: "Declared", continuesAt: { address: "new.example" } });
   await replacePrimary();
