@@ -32,7 +32,14 @@ import { watchSharePermissions } from "./share-permissions.ts";
 interface BucketsParts
   extends Omit<
       BackupsParts,
-      "stored" | "journalFixity" | "survey" | "collectionList" | "metrics" | "unlessRead" | "recoverRestrictions"
+      | "stored"
+      | "history"
+      | "journalFixity"
+      | "survey"
+      | "collectionList"
+      | "metrics"
+      | "unlessRead"
+      | "recoverRestrictions"
     >,
     Pick<OffloadingParts, "identity" | "members"> {
   readonly services: ArchiveServices;
@@ -104,6 +111,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
     survey,
     stored,
     collectionList,
+    history: services.history,
     journalFixity,
     unlessRead: guard.unlessHeld,
     onBackedUp: snapshots?.afterBackup,
@@ -133,6 +141,7 @@ export function createBuckets({ services, registry, ...parts }: BucketsParts): B
   const shares = watchSharePermissions(parts.config, parts.state);
   const restored = () => restores.atStart && asReported(restores.atStart, parts.config, parts.ownIds());
   const missingKey = () => (restored()?.isKeyMissing ? restores.atStart : backups.status()?.missingKey);
+  parts.state.check("deletion-refused", offloading.refusalProblem);
   parts.state.check("identity-missing", () => missingKeyMessage(missingKey(), ofBackups !== undefined));
   return {
     isUnconfirmed: () => missingKey() !== undefined || needsRestore(backups.status(), parts.config),

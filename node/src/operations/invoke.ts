@@ -229,8 +229,10 @@ function checkCollection(
   name: unknown,
   { caller, isLocal }: Invocation,
 ): void {
-  const mayBeUnknown = allowsUnknown === "new" ? hasRole(caller, "administrator") : allowsUnknown && isLocal;
+  const mayBeUnknown =
+    allowsUnknown === "new" ? hasRole(caller, "administrator") : allowsUnknown === "local" && isLocal;
   if (typeof name !== "string") requireRole(caller, role);
+  else if (allowsUnknown === "stored" && access?.has(name) === false) requireRole(caller, role, name);
   else if (!mayBeUnknown || access?.has(name)) access?.requireRoleIn(caller, role, name, allowsMirrors);
 }
 

@@ -68,9 +68,10 @@ interface Declaration<Needs, Input extends TObject, Result, PreviewNeeds> {
   readonly allowsMirrors?: true;
   /**
    * With `in`: the collection need not exist. `new`: for an administrator of the whole archive, who creates it. `local`:
-   * for a local user.
+   * for a local user. `stored`: for whoever has the role, because a takedown must reach the files of a collection that is no
+   * longer declared. The operation then refuses a name under which nothing is stored.
    */
-  readonly allowsUnknown?: "new" | "local";
+  readonly allowsUnknown?: "new" | "local" | "stored";
   /** The whole operation, or these input fields, are refused over HTTP: they name local paths, or concern keys. */
   readonly localOnly?: true | readonly string[];
   readonly http?: string | HttpBinding<Result>;

@@ -23,6 +23,10 @@ const ChangeSchema = Type.Union([
     withdrawn: Type.Boolean(),
     /** Read it with `causeOf`. Any value is valid, because a change that fails the schema would hide nothing. */
     cause: Type.Optional(Type.Unknown()),
+    /** If `true`, nobody at the owner has confirmed it, so holders only hide the file. */
+    in_review: Type.Optional(Type.Unknown()),
+    /** Read it with `rewriteIn`. */
+    rewritten: Type.Optional(Type.Unknown()),
   }),
   /** `by` begins with `file`. A type of its own, so that a holder that does not know it keeps the shorter file. */
   Type.Object({ type: Type.Literal("file-replacement"), file: Sha256Hex, by: Sha256Hex }),
@@ -36,6 +40,8 @@ const ChangeSchema = Type.Union([
     tell_readers: Type.Boolean(),
     /** A holder that crawls for a campaign of the collection does not fetch the address. */
     skip_in_crawls: Type.Optional(Type.Boolean()),
+    /** If `true`, the owner erases the page from its files. Holders only remember that, for a rebuild or an adoption. */
+    erased: Type.Optional(Type.Unknown()),
   }),
 ]);
 export type CollectionChange = Static<typeof ChangeSchema>;
@@ -50,6 +56,19 @@ export const WITHHELD_BY_SOURCE = "withheld";
 /** A missing or unknown cause is a takedown. */
 export function causeOf({ cause }: Pick<FileWithdrawal, "cause">): FeedCause {
   return cause === "trashed" || cause === "deleted" ? cause : "takedown";
+}
+
+const RewrittenSchema = Type.Object({
+  /** The file without the erased pages. Absent if it had no other record. */
+  copy: Type.Optional(Sha256Hex),
+  records: Type.Integer({ minimum: 0 }),
+  /** The ids of the pages' withdrawals. */
+  pages: Type.Array(Type.String({ pattern: "^[0-9a-f]{16}$" }), { maxItems: FEED_LIMITS.files }),
+});
+
+/** @returns `undefined` unless the file was withdrawn because pages were erased from it */
+export function rewriteIn({ rewritten }: FileWithdrawal): Static<typeof RewrittenSchema> | undefined {
+  return Value.Check(RewrittenSchema, rewritten) ? rewritten : undefined;
 }
 
 /** Files of the collection. No other file is copied. They stay listed; a `file-withdrawal` applies on top. */

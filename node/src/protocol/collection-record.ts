@@ -127,6 +127,8 @@ const PresentRecordSchema = Type.Object({
   deleted: Type.Optional(Type.Boolean()),
   /** It is in the owner's trash. Its rules show nothing, and no holder is asked to erase it. */
   trashed: Type.Optional(Type.Boolean()),
+  /** The owner's configuration no longer has it. Its rules show nothing, but it is not deleted. */
+  undeclared: Type.Optional(Type.Boolean()),
   /** See `excerptOf`. */
   excerpt: Type.Optional(Type.Boolean()),
 });
@@ -150,7 +152,7 @@ const FORMER = [
 
 const CollectionRecordSchema = Type.Object({
   ...PresentRecordSchema.properties,
-  /** With `deleted` or `trashed`: what applied before, so that the owner can undo the deletion. It grants nothing. */
+  /** With `deleted`, `trashed` or `undeclared`: what applied before, so that the owner can undo that. It grants nothing. */
   former: Type.Optional(Type.Pick(PresentRecordSchema, [...FORMER])),
 });
 export type CollectionRecord = Static<typeof CollectionRecordSchema>;
@@ -167,6 +169,8 @@ export const SignedNoticeSchema = Type.Object({
     deleted: Type.Optional(Type.Boolean()),
     /** The record has `trashed`. */
     trashed: Type.Optional(Type.Boolean()),
+    /** The record has `undeclared`. */
+    undeclared: Type.Optional(Type.Boolean()),
   }),
   sig: Signature,
 });
@@ -262,16 +266,20 @@ export function knownHolders(record: CollectionRecord): readonly string[] {
 export const isDeletion = ({ deleted, trashed }: Pick<CollectionRecord, "deleted" | "trashed">): boolean =>
   deleted === true || trashed === true;
 
-/** The value of `former` for the deletion that follows a record. */
+/** Whether the owner has deleted the collection, or removed its declaration. */
+export const isRemoval = (record: Pick<CollectionRecord, "deleted" | "trashed" | "undeclared">): boolean =>
+  isDeletion(record) || record.undeclared === true;
+
+/** The value of `former` for the removal that follows a record. */
 export function formerOf(record: CollectionRecord): CollectionRecord["former"] {
-  if (isDeletion(record)) return record.former;
+  if (isRemoval(record)) return record.former;
   const members = FORMER.flatMap((name) => (record[name] === undefined ? [] : [[name, record[name]]]));
   return Object.fromEntries(members) as CollectionRecord["former"];
 }
 
 /** Any other record, and a deletion that an earlier release signed, stay as they are. */
 export const beforeDeletion = (record: CollectionRecord): CollectionRecord =>
-  isDeletion(record) ? { ...record, ...record.former } : record;
+  isRemoval(record) ? { ...record, ...record.former } : record;
 
 export const rulesVersionOf = (record: CollectionRecord): number => record.rules_version ?? record.version;
 
@@ -344,6 +352,7 @@ function signNotice(
     ...(only && { only: tagsOf(only) }),
     ...(isDeletion(record) && { deleted: true }),
     ...(record.trashed === true && { trashed: true }),
+    ...(record.undeclared === true && { undeclared: true }),
   };
   return { notice, sig: signValue(DOMAINS.collectionNotice, notice, serviceKey) };
 }

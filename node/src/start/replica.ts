@@ -97,6 +97,9 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     absence,
     primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
     restrictions: new PendingRestrictions({ ...following, files: dataFiles(dataDir) }),
+    hideOrphans: async (signal) => {
+      for (const { name } of services.collectionList.all()) await services.pageFiles.attachOrphans(name, signal);
+    },
     journal: reader?.journal ?? services.journal,
     monotonicMs: () => performance.now(),
     now: () => new Date(),

@@ -180,7 +180,7 @@ function declarationOf(
   { role, in: field, allowsMirrors, allowsUnknown, maxInputBytes }: AnyOperation,
   binding: Binding,
 ): RouteDeclaration {
-  const [param] = pathFields(binding).find(([, one]) => one === field && allowsUnknown !== "new") ?? [];
+  const [param] = pathFields(binding).find(([, one]) => one === field && (allowsUnknown ?? "local") === "local") ?? [];
   return {
     role,
     runsOn: binding.runsOn ?? "primary",

@@ -145,6 +145,16 @@ export function otherRefusal(place: BucketLocation, answer: ServiceAnswer): Buck
   return new BucketError("REFUSED", { ...place, status: answer.status, reason: answerText(answer), answer });
 }
 
+/** Why a working service or folder does not allow a request on one object. `undefined` for any other failure. */
+export function refusalIn(error: unknown): string | undefined {
+  if (!(error instanceof BucketError)) return undefined;
+  if (error.code === "FOLDER_DENIED") return error.message;
+  const { answer } = error.details as Partial<Answered>;
+  const isRefusal =
+    error.code === "DENIED" || (error.code === "REFUSED" && [400, 403, 409].includes(answer?.status ?? 0));
+  return isRefusal && answer !== undefined ? answerText(answer) : undefined;
+}
+
 /** The cause without addresses and names, for readers. */
 export function causeForReaders({ code, details }: BucketError): string | undefined {
   const { answer } = details as Partial<Answered>;

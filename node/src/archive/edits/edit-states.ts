@@ -104,6 +104,10 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "page-erasure",
     merge: latestPresenceWins,
     liveRestore: "restrictions",
+    fromOtherHistory: (other, own) => {
+      if (own && membersOf(own)["isEnded"] !== true) return own;
+      return other && { ...membersOf(other), skipsHolders: false, needsConfirmation: true };
+    },
     contents: "[erasures of pages](erasure.md)",
   }),
   defineState({

@@ -30,8 +30,10 @@ export function restrictedEdits(own: readonly Edit[], others: readonly Edit[]): 
   const changed = new Map<string, Edit>();
   const find = (name: Pick<Edit, "kind" | "key">) => changed.get(editKey(name)) ?? values.get(editKey(name));
   const presentId = presentIdIn(find);
-  for (const edit of identitiesFirst(others)) {
-    const before = find(edit);
+  for (const other of identitiesFirst(others)) {
+    const before = find(other);
+    const adapt = editStateOf(other.kind)?.fromOtherHistory;
+    const edit = adapt === undefined ? other : { ...other, value: adapt(other.value, before?.value) };
     const after = before === undefined ? restrictionIn(edit) : withRestrictionsOf(before, edit, presentId);
     if (after !== undefined && after !== before) changed.set(editKey(edit), after);
   }

@@ -31,6 +31,8 @@ export interface PassParts extends StepParts, Pick<TextWaitsParts, "textGoneUpTo
   readonly leftInObjectStore: (
     signal: AbortSignal,
   ) => Promise<"unmerged" | "unknown-files" | "inherited-deletions" | "deletions" | undefined>;
+  /** The volumes of other members that have not applied the takedowns. */
+  readonly otherVolumes?: () => Promise<readonly ErasureObstacle[]>;
   readonly logger: Pick<Logger, "warn">;
 }
 
@@ -103,7 +105,14 @@ export class ErasurePass {
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
       else if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
     }
+    await this.#addOtherVolumes(findings, active);
     return findings;
+  }
+
+  async #addOtherVolumes(findings: Findings, active: readonly Erasure[]): Promise<void> {
+    const finishing = finishingOf(active, findings);
+    const volumes = finishing.length === 0 ? [] : ((await this.#parts.otherVolumes?.()) ?? []);
+    if (volumes.length > 0) for (const one of finishing) note(findings, erasureKey(one), volumes);
   }
 
   async #work(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
@@ -129,7 +138,7 @@ export class ErasurePass {
       if (left.length > 0) note(findings, erasureKey(one), left);
       await this.#addUnattributed(findings, one, signal);
     }
-    const finishing = active.filter((one) => one.completedAt === undefined && !findings.has(erasureKey(one)));
+    const finishing = finishingOf(active, findings);
     if (finishing.length === 0) return findings;
     for (const one of await this.#inCrawls(finishing, signal)) note(findings, erasureKey(one), [{ kind: "crawl" }]);
     // A crawl may have stored its file in a collection since the last search. Neither that search nor the check of the crawls'
@@ -141,7 +150,7 @@ export class ErasurePass {
 
   async #search(active: readonly Erasure[], signal: AbortSignal): Promise<void> {
     const { pageFiles } = this.#parts.services;
-    const keys = active.map((one) => `${erasureKey(one)} ${one.withAttached}`).join();
+    const keys = active.map((one) => `${erasureKey(one)} ${one.withAttached} ${one.needsConfirmation}`).join();
     if (keys !== this.#searched.keys) {
       this.#searched = { keys: "", sequence: 0 };
       this.#found.clear();
@@ -196,7 +205,8 @@ export class ErasurePass {
   #ownErasures(file: Found | undefined): readonly Erasure[] {
     const { erasureStore } = this.#parts.services;
     const own = file?.pages.filter((one) => one.collection === file.collection && erasureStore.isActive(one)) ?? [];
-    return own.filter((one) => !file?.unconfirmed?.includes(one)).flatMap((one) => erasureStore.get(one) ?? []);
+    const stored = own.filter((one) => !file?.unconfirmed?.includes(one)).flatMap((one) => erasureStore.get(one) ?? []);
+    return stored.filter(({ needsConfirmation }) => !needsConfirmation);
   }
 
   /**
@@ -226,7 +236,7 @@ export class ErasurePass {
     const failures: Findings = new Map();
     for (const [id, files] of Map.groupBy(this.#found.values(), ({ collection }) => collection)) {
       const parent = trials.get(id)?.collection;
-      const own = files.filter(({ pages }) => pages.some(({ collection }) => collection === parent));
+      const own = files.filter(({ pages }) => pages.some((one) => one.collection === parent && !one.needsConfirmation));
       if (parent === undefined || own.length === 0) continue;
       await trials.erasePages(id, signal).catch((err: unknown) => {
         for (const file of own)
@@ -325,7 +335,7 @@ export class ErasurePass {
 
   /**
    * Says why the erasure may not rewrite a file that has its page: the file is in a mirror, in the trash, in another collection
-   * or in a closed one, it was freed, or its attached records need a confirmation.
+   * or in a closed one, it was freed, or the erasure or its attached records need a confirmation.
    *
    * @returns `undefined` if none of these applies
    */
@@ -340,6 +350,7 @@ export class ErasurePass {
     if (!isHeld || collectionList.lifecycleOf(collection).is === "trashed") return "trash";
     if (collection !== erasure.collection) return "other-collection";
     if (!isChangeable(this.#parts, collection)) return "closed";
+    if (erasure.needsConfirmation) return "other-history";
     return unconfirmed.includes(erasure) ? "unconfirmed" : undefined;
   }
 
@@ -356,6 +367,11 @@ export class ErasurePass {
     }
     return erasures.filter(isSeen);
   }
+}
+
+/** The erasures that become complete in this pass unless something more is found. */
+function finishingOf(active: readonly Erasure[], findings: Findings): Erasure[] {
+  return active.filter((one) => one.completedAt === undefined && !findings.has(erasureKey(one)));
 }
 
 function note(findings: Findings, key: string, obstacles: readonly ErasureObstacle[]): void {

@@ -8,12 +8,13 @@ import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
 import { PageWithdrawalSchema } from "../../model/takedowns/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import type { CachedEdits, EditService } from "../edits/edits.ts";
+import type { CachedEdits, Edit, EditService } from "../edits/edits.ts";
 import type { FileName } from "../history/file-state.ts";
 import { WITHDRAWN_PAGE, type WithdrawnPage } from "../withdrawals/withdrawn-pages.ts";
 
 export const PAGE_ERASURE = "page-erasure";
 const REWRITTEN_FILE = "rewritten-file";
+const INHERITED = "Erased where it was before";
 
 const { address, from, to, reason } = PageWithdrawalSchema.properties;
 const ErasureSchema = Type.Object({
@@ -34,6 +35,8 @@ const ErasureSchema = Type.Object({
   /** The same for `unconfirmed`. Only these lose records that name the page by an id in another file. */
   confirmed: Type.Optional(Type.Array(Sha256Hex)),
   completedAt: Type.Optional(Type.String()),
+  /** Only another history has asked for it, so nothing is rewritten until a person repeats the request. */
+  needsConfirmation: Type.Optional(Type.Boolean()),
   /**
    * True once the page's withdrawal was lifted, which cancels the erasure. A new withdrawal of the same page only hides the
    * page, and does not resume the erasure.
@@ -58,6 +61,8 @@ const RewriteSchema = Type.Object({
    * its rewritten copy was moved into the trash.
    */
   isUndone: Type.Optional(Type.Boolean()),
+  /** Known only from a signed record, whose key may be stolen. So its copy never replaces a file here. */
+  isReported: Type.Optional(Type.Boolean()),
 });
 export type Rewrite = Static<typeof RewriteSchema>;
 
@@ -66,6 +71,10 @@ const [isErasure, isRewrite] = [lazyValidator(ErasureSchema), lazyValidator(Rewr
 export type ErasureName = Pick<Erasure, "collection" | "id">;
 export const erasureKey = ({ collection, id }: ErasureName): string => `${collection}/${id}`;
 export const fileKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
+
+/** By `fileKey` of their originals. */
+export const rewritesIn = (edits: readonly Edit[]): ReadonlyMap<string, Rewrite> =>
+  new Map(edits.flatMap(({ kind, key, value }) => (kind === REWRITTEN_FILE && isRewrite(value) ? [[key, value]] : [])));
 
 export class ErasureStore {
   readonly #edits: Pick<EditService, "write">;
@@ -109,6 +118,19 @@ export class ErasureStore {
     return erasure !== undefined && !erasure.isEnded && !!this.#withdrawals.get(key);
   };
 
+  /** The erasures that may change the files of a collection. */
+  confirmedIn(collection: string): readonly Erasure[] {
+    return this.all().filter((one) => one.collection === collection && this.isActive(one) && !one.needsConfirmation);
+  }
+
+  /** Takes over the erasure of a withdrawn page from another history. One that is in force here stays as it is. */
+  async inherit({ collection, id, address, from, to, reason, withdrawnAt: requestedAt }: WithdrawnPage): Promise<void> {
+    using _turn = await this.#turns.acquire();
+    if (this.isActive({ collection, id })) return;
+    const page = { collection, id, address, ...(from && { from }), ...(to && { to }), reason: reason || INHERITED };
+    await this.#write({ ...page, author: "", requestedAt, skipsHolders: false, needsConfirmation: true });
+  }
+
   /**
    * Whether crawls leave out a withdrawn page: a curator has asked for that, or every new capture would have to be erased
    * again. It is derived and not stored, so that it also holds for the erasures of earlier releases.
@@ -123,7 +145,8 @@ export class ErasureStore {
    */
   async request(erasure: Erasure): Promise<void> {
     using _turn = await this.#turns.acquire();
-    const { author, requestedAt, skipsHolders } = (this.isActive(erasure) && this.get(erasure)) || erasure;
+    const stored = this.isActive(erasure) ? this.get(erasure) : undefined;
+    const { author, requestedAt, skipsHolders } = stored === undefined || stored.needsConfirmation ? erasure : stored;
     await this.#write({ ...erasure, author, requestedAt, skipsHolders: skipsHolders || erasure.skipsHolders });
   }
 

@@ -34,7 +34,14 @@ const PASSING: ReadonlySet<ErasureObstacle["kind"]> = new Set([
   ...UNSEEN,
 ]);
 /** The reasons for an incomplete erasure that are reported as a problem at once. Most others are reported after `STALLED_MS`. */
-const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set(["damaged", "failed", "unconfirmed", "unattributed"]);
+const URGENT: ReadonlySet<ErasureObstacle["kind"]> = new Set([
+  "damaged",
+  "failed",
+  "unconfirmed",
+  "unattributed",
+  "other-history",
+  "spare-volume",
+]);
 
 /**
  * The reasons for an incomplete erasure that never make it count as stalled, however long they last. `mirror`: a mirror has the
@@ -140,6 +147,7 @@ export class Erasures implements Component {
       withAttached: _withAttached,
       reviewed: _reviewed,
       confirmed: _confirmed,
+      needsConfirmation: _needsConfirmation,
       completedAt,
       ...request
     } = erasure;
@@ -155,7 +163,10 @@ export class Erasures implements Component {
       files: rewrites
         .filter(({ erasures }) => erasures.includes(name.id))
         .filter(({ collection }) => this.#parts.services.trials.parentOf(collection) === name.collection)
-        .map(({ collection: _collection, erasures: _erasures, isUndone: _isUndone, ...file }) => file),
+        .map(
+          ({ collection: _collection, erasures: _erasures, isUndone: _isUndone, isReported: _isReported, ...file }) =>
+            file,
+        ),
       obstacles,
     };
   }

@@ -80,7 +80,7 @@ export async function copyOf(
 ): Promise<CatalogBlob | "empty" | undefined> {
   const chain = parts.services.erasureStore.chainOf(file);
   const last = chain.at(-1);
-  if (last === undefined || !chain.every((rewrite) => isWanted(parts, rewrite))) return undefined;
+  if (last === undefined || !chain.every((one) => isWanted(parts, one) && !one.isReported)) return undefined;
   return last.copy === undefined ? "empty" : parts.services.pageFiles.held({ ...file, hash: last.copy }, signal);
 }
 
@@ -208,6 +208,7 @@ export async function takeDownUnstored(
   if (copy === undefined) return [];
   if (parts.isNeededByCrawler(original)) return [{ kind: "crawl" }];
   const erasures = ids.flatMap((id) => erasureStore.get({ collection, id }) ?? []);
+  if (erasures.some((one) => one.needsConfirmation)) return [{ kind: "other-history", collection, hash }];
   return takeDownOriginal(parts, { original, copy }, erasures, signal);
 }
 

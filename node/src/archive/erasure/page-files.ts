@@ -4,7 +4,7 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { DAY_MS } from "../../contract/time-units.ts";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
@@ -30,6 +30,7 @@ import { hiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { Loss } from "../withdrawals/hidden-preview.ts";
 import { knownVersions } from "../withdrawals/known-versions.ts";
 import type { RecordIds } from "../withdrawals/record-ids.ts";
+import type { Separation } from "../withdrawals/separate-hidden.ts";
 import { candidateFiles } from "./candidate-files.ts";
 import type { Erasure, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
@@ -39,7 +40,7 @@ import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
 
 interface PageFileParts extends UnreadParts {
   readonly index: Pick<CaptureIndex, "read" | "scan" | "attach">;
-  readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite">;
+  readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite" | "separate">;
   readonly recordIds: Pick<RecordIds, "learn" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
@@ -266,6 +267,16 @@ export class PageFiles {
     } finally {
       await rm(path, { force: true });
     }
+  }
+
+  /** See `separateHidden`. An embargo hides all new pages alike, so it does not count. */
+  async separate(collection: string, paths: Omit<Separation, "ranges">, signal: AbortSignal): Promise<boolean> {
+    const { scopeOf, blobs, parser } = this.#parts;
+    const ranges = (scopeOf(collection)?.hidings ?? []).flatMap((hiding) => hiding.ranges());
+    if (ranges.length === 0) return false;
+    const { size } = await stat(paths.path);
+    await blobs.checkRoom(size);
+    return parser.separate({ ...paths, ranges }, size, signal);
   }
 
   /**

@@ -22,5 +22,9 @@ export function erasedCaptures(page: AddressInTime): readonly HiddenCaptures[] {
  * @param name - the collection, if the filter is used to query its captures
  */
 export function scopeWithout(pages: readonly AddressInTime[], name = ""): AccessScope {
-  return { name, cutoff: undefined, hidings: [hidingOf(pages.flatMap(erasedCaptures))] };
+  return scopeHiding(pages.flatMap(erasedCaptures), name);
+}
+
+export function scopeHiding(ranges: readonly HiddenCaptures[], name = ""): AccessScope {
+  return { name, cutoff: undefined, hidings: [hidingOf(ranges)] };
 }

@@ -21,8 +21,9 @@ import {
   readArchive,
   withoutRecords,
 } from "../warc/index.ts";
+import { ALL_TIMES, type HiddenCaptures } from "../withdrawals/hidden-captures.ts";
 import { ErasureError } from "./errors.ts";
-import { scopeWithout } from "./page-scope.ts";
+import { erasedCaptures, scopeHiding, scopeWithout } from "./page-scope.ts";
 
 export interface Rewritten {
   /** The number of records that were left out of the copy. */
@@ -93,11 +94,13 @@ export async function rewriteFile(
  * Its own date is ignored, because that can differ slightly from the capture's and so fall on the other side of the period's
  * limit. A record that is linked to no capture is judged by its own address and date. An attached record goes with its page.
  */
-export async function recordsOfPages(
-  source: ByteSource,
-  pages: readonly AddressInTime[],
-): Promise<ReadonlySet<string>> {
-  const [scope, atAnyTime] = [scopeWithout(pages), scopeWithout(pages.map(({ address }) => ({ address })))];
+export function recordsOfPages(source: ByteSource, pages: readonly AddressInTime[]): Promise<ReadonlySet<string>> {
+  return recordsIn(source, pages.flatMap(erasedCaptures));
+}
+
+/** The same for ranges of captures. */
+export async function recordsIn(source: ByteSource, ranges: readonly HiddenCaptures[]): Promise<ReadonlySet<string>> {
+  const [scope, atAnyTime] = [scopeHiding(ranges), scopeHiding(ranges.map((range) => ({ ...range, ...ALL_TIMES })))];
   const isCaptureHidden = new Map<string, boolean>();
   const attached: string[] = [];
   await readCaptures(source, {

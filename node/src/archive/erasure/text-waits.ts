@@ -2,11 +2,16 @@
  * The last wait of an erasure. The text of a withdrawn file stays for a while in the files of the databases, and in the index
  * snapshot. Any such file may have had the page, so an erasure waits for all that were withdrawn when its other work ended.
  */
+
 import type { OffloadService } from "../services/offload-service.ts";
+import type { SiteListService } from "../services/site-list.ts";
 import { type Erasure, erasureKey } from "./erasure-store.ts";
 
 export interface TextWaitsParts {
-  readonly services: { readonly offloads: Pick<OffloadService, "lastSequence" | "withdrawnAfter"> };
+  readonly services: {
+    readonly offloads: Pick<OffloadService, "lastSequence" | "withdrawnAfter">;
+    readonly siteList: Pick<SiteListService, "rewrite">;
+  };
   /** The text of the files that were withdrawn up to this sequence has left the volume and the object store. */
   readonly textGoneUpTo: () => number;
 }
@@ -29,10 +34,10 @@ export class TextWaits {
   async isWaiting(erasure: Erasure, signal: AbortSignal): Promise<boolean> {
     const key = erasureKey(erasure);
     if (erasure.completedAt !== undefined && !this.#awaited.has(key)) return false;
-    const { offloads } = this.#parts.services;
+    const { offloads, siteList } = this.#parts.services;
     const awaited = this.#awaited.get(key) ?? (await offloads.lastSequence(signal));
     const [next] = await offloads.withdrawnAfter(this.#parts.textGoneUpTo(), 1, signal);
-    const isWaiting = next !== undefined && next.sequence <= awaited;
+    const isWaiting = (next !== undefined && next.sequence <= awaited) || !(await siteList.rewrite(signal));
     if (isWaiting) this.#awaited.set(key, awaited);
     else this.#awaited.delete(key);
     return isWaiting;

@@ -17,7 +17,7 @@ import {
   type Shelf,
   type Withdrawn,
 } from "./file-state.ts";
-import { TRASH_REVIEW } from "./review-mark.ts";
+import { ERASED_ELSEWHERE, TRASH_REVIEW } from "./review-mark.ts";
 import { readStoredName } from "./stored-names.ts";
 
 const COLLECTION = "collection";
@@ -140,7 +140,7 @@ function deletionOrTakedown({ isMirror, deletedAt, deletedByOwnerAt }: Collectio
 function decodeNote(memory: DecoderMemory, { kind, key, value, editedAt: at }: Edit): FileEvent | undefined {
   const [collection = "", hash = ""] = key.split("/");
   const file = { collection, hash, at };
-  const isSet = value === true;
+  const isSet = value === true || value === ERASED_ELSEWHERE;
   const noted = { ...(memory.files.get(file) ?? NO_FACTS), [kind === FREED_COPY ? "note" : "hasReviewMark"]: isSet };
   memory.files.set(file, noted);
   const cause = noted.withdrawal?.cause;

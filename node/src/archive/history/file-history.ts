@@ -9,7 +9,7 @@ import type { IngestService } from "../ingest/ingest-service.ts";
 import { encodeEvents, FREED_COPY, freedNote, withdrawalLine } from "./encode.ts";
 import { type Decider, type FileName, type Shelf, strictness, type Withdrawn } from "./file-state.ts";
 import type { KnownFile } from "./history-table.ts";
-import { reviewEdit, TRASH_REVIEW } from "./review-mark.ts";
+import { ERASED_ELSEWHERE, reviewEdit, TRASH_REVIEW } from "./review-mark.ts";
 import { readStoredName, storedName } from "./stored-names.ts";
 
 export type { KnownFile };
@@ -168,16 +168,28 @@ export class FileHistory {
     if ((await this.state(file)).mayCopyHere) await add();
   }
 
-  /** Moves a file from a shelf into its collection, or into another. @returns false if it is not on the shelf */
-  async bringBack(file: FileName, shelf: Shelf, to = file.collection): Promise<boolean> {
+  /** Moves a file from a shelf into its collection. @returns false if it is not on the shelf */
+  async bringBack(file: FileName, shelf: Shelf): Promise<boolean> {
     const { ingest, write } = this.#parts;
     using _turn = await this.#locks.acquire(file.hash);
     return await write(async () => {
       // It arrives anew, after its withdrawal: other histories tell the two arrivals apart by their times.
       const from = storedName(file.collection, shelf);
-      const isBack = await ingest.addStored({ hash: file.hash, from, to });
+      const isBack = await ingest.addStored({ hash: file.hash, from, to: file.collection });
       if (isBack) await this.#discard(file, shelf);
       return isBack;
+    });
+  }
+
+  /** Moves a file from a mirror's quarantine into the trash of the collection that the mirror becomes, for review. */
+  async releaseQuarantined(file: FileName, collection: string): Promise<void> {
+    const { ingest, edits, write } = this.#parts;
+    const { hash } = file;
+    using _turn = await this.#locks.acquire(hash);
+    await edits.write(reviewEdit({ collection, hash }, (await this.state(file)).cause !== "trashed"));
+    await write(async () => {
+      const [from, to] = [storedName(file.collection, "quarantine"), storedName(collection, "trash")];
+      if (await ingest.addStored({ hash, from, to, receivedAt: now() })) await this.#discard(file, "quarantine");
     });
   }
 
@@ -201,6 +213,19 @@ export class FileHistory {
 
   async isUnreviewed(file: FileName): Promise<boolean> {
     return (await this.#parts.edits.get(TRASH_REVIEW, reviewEdit(file).key)) !== undefined;
+  }
+
+  /** The files in the trash that another history has erased. */
+  async erasedElsewhere(signal: AbortSignal): Promise<readonly FileName[]> {
+    const files: FileName[] = [];
+    let after: string | undefined;
+    do {
+      const marks = await this.#parts.edits.list({ kind: TRASH_REVIEW, after, limit: PAGE }, signal);
+      for (const { key, value, collection = "" } of marks)
+        if (value === ERASED_ELSEWHERE) files.push({ collection, hash: key.slice(collection.length + 1) });
+      after = marks[PAGE - 1]?.key;
+    } while (after !== undefined);
+    return files;
   }
 
   async endReview(file: FileName): Promise<void> {

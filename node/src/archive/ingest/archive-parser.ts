@@ -20,6 +20,7 @@ import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
 import type { CaptureRow } from "../warc/index.ts";
+import type { Separation } from "../withdrawals/separate-hidden.ts";
 import type { UnstoredContent } from "./listing-hooks.ts";
 import type { FileHashes } from "./start-hashes.ts";
 
@@ -107,6 +108,7 @@ export type ParseCalls = {
   readonly findAttached: (hash: string) => Promise<readonly AttachedRecord[]>;
   readonly findIds: (file: FileToRead) => Promise<readonly IdentifiedRecord[]>;
   readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
+  readonly separate: (input: Separation) => Promise<boolean>;
   readonly compare: (input: CompareInput) => Promise<Difference>;
 };
 
@@ -186,6 +188,11 @@ export class ArchiveParser {
   /** See `rewriteFile`. */
   rewrite(input: RewriteInput, sizeBytes: number, stop: AbortSignal): Promise<Rewritten> {
     return this.#stored.run("rewrite", input, REWRITE_READS * sizeBytes, stop);
+  }
+
+  /** See `separateHidden`. */
+  separate(input: Separation, sizeBytes: number, stop: AbortSignal): Promise<boolean> {
+    return this.#stored.run("separate", input, REWRITE_READS * sizeBytes, stop);
   }
 
   /** See `compareFiles`. @param sizeBytes - of both files */

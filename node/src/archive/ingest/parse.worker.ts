@@ -115,6 +115,7 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
       return await (await loadErasure()).rewriteFile(source, pages, path, hasVersions, known);
     },
+    separate: async (input) => (await import("../withdrawals/separate-hidden.ts")).separateHidden(input),
     compare: async ({ original: hash, copy: file, pages, known }) => {
       const { compareFiles } = await import("../erasure/compare-files.ts");
       await using original = await files.open(hash);

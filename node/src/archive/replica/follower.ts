@@ -18,7 +18,7 @@ import { JOURNAL_START } from "../catalog/journal-page.ts";
 import { isJournalDamage, StorageError } from "../storage/errors.ts";
 import type { Absence } from "./absence.ts";
 import { estimateLines, lastLines, lineGroups } from "./line-groups.ts";
-import type { PendingRestrictions } from "./pending-restrictions.ts";
+import { type PendingRestrictions, restrictingLength } from "./pending-restrictions.ts";
 import type { Primary } from "./primary.ts";
 import type { ReplicaProgress } from "./progress.ts";
 
@@ -27,6 +27,8 @@ export interface FollowerParts {
   readonly primary: Primary;
   readonly memory: ReplicaProgress;
   readonly restrictions: PendingRestrictions;
+  /** Hides the records that name a withdrawn page only by an id. A restriction counts as applied after that. */
+  readonly hideOrphans?: (signal: AbortSignal) => Promise<void>;
   readonly absence: Pick<Absence, "nextFreeze" | "followed">;
   readonly state: NodeState;
   readonly logger: Pick<Logger, "info" | "warn">;
@@ -225,6 +227,7 @@ export class Follower implements Component {
         });
       this.#attempts.clear();
       for (const { hash } of last) this.#postponed.delete(hash);
+      if (restrictingLength(Buffer.from(group.lines)) > 0) await this.#parts.hideOrphans?.(signal);
       this.#behind -= group.count;
       await this.#parts.restrictions.applied(group.start + group.lines.length);
     }

@@ -150,6 +150,8 @@ export interface SiteListService {
   usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage>;
   /** The titles and texts of the files that were withdrawn up to this sequence are overwritten on the volume. */
   readonly scrubbedUpTo: number;
+  /** Rewrites its database, whatever its size, so that no fragment of these is left. @returns false while that is not done */
+  rewrite(signal: AbortSignal): Promise<boolean>;
   /** For background work: the front pages of the first sites, once the list is up to date. */
   frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]>;
 }

@@ -66,6 +66,8 @@ export interface PageWithdrawalService
   ): Promise<RelatedAddresses>;
   /** The hashes of the present and former files that are known to have captures of the page. */
   filesEverWith(collection: string, page: AddressInTime, signal: AbortSignal): Promise<readonly string[]>;
+  /** The same for all captures that its rules and withdrawals hide, apart from its embargo. */
+  filesWithHidden(collection: CollectionConfig, signal: AbortSignal): Promise<readonly string[]>;
   readonly stillShownIn: OtherCollections["showing"];
   /** It takes a few seconds at most. For a withdrawal, captures under an embargo count, because they are shown later. */
   previewLoss(collection: string, change: Takeaway, signal: AbortSignal): Promise<Loss>;

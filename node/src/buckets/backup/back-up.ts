@@ -13,6 +13,8 @@ import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
+import { withdrawalLine } from "../../archive/history/encode.ts";
+import type { FileName } from "../../archive/history/file-state.ts";
 import { requireIntactLines } from "../../archive/journal-fixity/damaged-lines.ts";
 import type { SealedSecret } from "../../archive/secrets/sealed-secrets.ts";
 import type { SecretStore } from "../../archive/secrets/secret-store.ts";
@@ -21,7 +23,7 @@ import { messageOf } from "../../contract/coded-error.ts";
 import { storedRules } from "../../contract/collections/collection-rules.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
-import { readBackups } from "./backup-reader.ts";
+import { readBackups, withLines } from "./backup-reader.ts";
 import { fileKey, filesFolder, journalKey, type StoredBackup, secretsKey, settingsKey } from "./bucket-layout.ts";
 import type { ExpiryStep } from "./expiry-guard.ts";
 import {
@@ -45,6 +47,8 @@ export interface BackupParts extends Inspected {
   readonly stored: Pick<StoredFiles, "read" | "sizeOf" | "sourceOf">;
   readonly secrets: Pick<SecretStore, "all">;
   readonly survey: Survey;
+  /** Files in the trash that another history has erased. The backup records them as gone. */
+  readonly erasedElsewhere?: readonly FileName[];
   /** RFC 3339, whole seconds. */
   readonly at: string;
   /** Names of the backups to supersede even if the archive does not continue them. */
@@ -140,10 +144,16 @@ export function nameOf(at: string, newest: string | undefined): string {
   return wholeSeconds(new Date(Date.parse(newest) + 1_000));
 }
 
+function discardingLines({ erasedElsewhere = [], at }: Sending): string {
+  const lines = erasedElsewhere.map((file) => withdrawalLine({ ...file, type: "discarded", shelf: "trash", at }));
+  return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+}
+
 async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   const { bucket, journal, at, end, origin } = parts;
   const archive = parts.own.nodeId;
-  const held = await heldFiles(journalPart(journal, 0, end));
+  const leftOut = discardingLines(parts);
+  const held = await heldFiles(withLines(journalPart(journal, 0, end), async () => leftOut));
   const missing = new Map(held);
   const folder = filesFolder(archive);
   const unheld: string[] = [];
@@ -193,7 +203,7 @@ async function sendArchive(parts: Sending, signal: AbortSignal): Promise<Sent> {
   if (!hasFiles && end > 0)
     await bucket.write(settingsKey(archive, at), inParts(journalPart(journal, 0, end), PART_BYTES), signal);
   const journalParts = hasFiles
-    ? journalOfBackup(journal, end, { gone, added: new Set(added.keys()) })
+    ? journalOfBackup(journal, end, { gone, added: new Set(added.keys()), leftOut })
     : journalPart(journal, 0, 0);
   await bucket.write(journalKey(archive, at), journalParts, signal, parts.previous?.journal);
   return { damaged, leftAtSources, unheld, listsProblem };

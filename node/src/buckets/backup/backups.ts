@@ -42,6 +42,7 @@ export interface BackupsParts {
   readonly config: NodeConfig;
   readonly stored: ArchiveServices["stored"];
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
+  readonly history: Pick<ArchiveServices["history"], "erasedElsewhere">;
   readonly secrets: SecretStore;
   readonly survey: Survey;
   readonly journalFixity: Pick<ArchiveServices["journalFixity"], "requireIntact" | "onIntact">;
@@ -474,10 +475,11 @@ function reportAfter(
 }
 
 async function attempt(
-  { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions, journalFixity }: BackupsParts,
+  parts: BackupsParts,
   run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "expire">,
   signal: AbortSignal,
 ): Promise<Outcome> {
+  const { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions, journalFixity } = parts;
   try {
     await journalFixity.requireIntact(signal);
     await recoverRestrictions(signal);
@@ -486,7 +488,15 @@ async function attempt(
     const expire: ExpiryStep = async (deletion) => secrets.damage === undefined && unlessRead(deletion);
     const collections = collectionList.declared();
     const { name, damaged, leftAtSources, listsProblem } = await backUp(
-      { ...run, collections, stored, secrets, survey, expire },
+      {
+        ...run,
+        collections,
+        stored,
+        secrets,
+        survey,
+        expire,
+        erasedElsewhere: await parts.history.erasedElsewhere(signal),
+      },
       signal,
     );
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;

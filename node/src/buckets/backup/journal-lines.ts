@@ -82,6 +82,8 @@ interface ChangedFiles {
   readonly gone: ReadonlySet<string>;
   /** By `keyOf`: the files that replaced some of them, and that were copied instead. */
   readonly added: ReadonlySet<string>;
+  /** Lines that take files out of the trash. */
+  readonly leftOut?: string;
 }
 
 /**
@@ -108,6 +110,7 @@ export async function* journalOfBackup(
   }
   async function* rest(): AsyncGenerator<Buffer, void> {
     yield* journalPart(journal, whole * PART_BYTES, end) as AsyncIterable<Buffer>;
+    if (changed.leftOut) yield Buffer.from(changed.leftOut);
     yield* linesAfter(journal, end, changed);
   }
   yield* inParts(rest(), PART_BYTES);

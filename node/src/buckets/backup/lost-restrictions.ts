@@ -1,19 +1,27 @@
-/** Merges the journal with the lines that this archive has added to its backup, and applies those that it has lost. */
+/** Merges the journal with the restrictions in its newest backup, and applies those that it has lost. */
+
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
+import { fileKey, type Rewrite, rewritesIn } from "../../archive/erasure/erasure-store.ts";
 import type { FileName } from "../../archive/history/file-state.ts";
-import { type HistoryEvent, historyOf, mergeHistory, onlyRestrictions } from "../../archive/history/merge.ts";
+import { hideFile } from "../../archive/history/hide-file.ts";
+import {
+  type HistoryEvent,
+  historyOf,
+  mergeHistory,
+  onlyRestrictions,
+  subjectKey,
+} from "../../archive/history/merge.ts";
 import {
   decisionFor,
-  marksFor,
   type Removal,
   removalsFor,
   withoutOtherVersions,
 } from "../../archive/history/merge-difference.ts";
 import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
-import { outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { type Outcomes, outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { standingValues } from "../../archive/history/merge-values.ts";
 import { MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
 import { hasLines } from "./own-journal.ts";
@@ -22,7 +30,7 @@ import { type RestoreTarget, restoreSettings } from "./restore-restrictions.ts";
 /** Usually more than was written since the last backup. */
 const RECENT_BYTES = 8 * 1024 ** 2;
 
-/** Unlike a restore, this removes files. @returns those whose withdrawal was repeated */
+/** Unlike a restore, this hides files that the archive has. @returns those whose withdrawal was repeated */
 export async function applyRestrictions(
   target: RestoreTarget,
   lines: string,
@@ -40,32 +48,62 @@ export async function applyRestrictions(
   const seen = ours.events.filter((event) => isArrival(event) && !cameAfter(event, sent));
   const merged = mergeHistory(ours.history(), onlyRestrictions(historyOf([...seen, ...sent.events])));
   await restoreSettings(target, { restored: [], later: standingValues(merged, values), isOwn: true });
-  const removals = withoutOtherVersions(removalsFor(ours, outcomesOf(merged))).flatMap((removal): Removal | [] => {
-    if (
-      removal.state !== "erased" ||
-      !ours.eventsOf(removal).some((event) => isArrival(event) && cameAfter(event, sent))
-    )
-      return removal;
-    return removal.before.isShown ? { ...removal, state: "hidden", isDisputed: true } : [];
+  const outcomes = outcomesOf(merged);
+  const rewrites = rewritesIn(values);
+  const removals = withoutOtherVersions(removalsFor(ours, outcomes)).filter((removal) => {
+    const { collection, hash, before, decision, state } = removal;
+    // The page is hidden. The file stays for its other captures, until a person confirms the erasure.
+    if (before.isHeld && isOnlyRewritten(rewrites, outcomes, { collection, hash })) return false;
+    const isAddedAgain = ours.eventsOf(removal).some((event) => isArrival(event) && cameAfter(event, sent));
+    return before.isShown || state !== "erased" || !(isAddedAgain || (before.hasBytes && decision.cause === "trashed"));
   });
-  await beforeErasing?.(removals.flatMap(({ state, hash }) => (state === "erased" ? hash : [])));
-  for (const removal of removals) {
-    for (const mark of marksFor(removal, new Date().toISOString())) await services.edits.write(mark);
-    // Does not wait for the search index, which may be rebuilding.
-    await services.withdrawals.withdraw(removal.collection, removal.hash, AbortSignal.abort(), {
-      ...decisionFor(removal),
-      withVersions: removal.state === "replaced" ? undefined : "returned",
+  await beforeErasing?.(
+    removals.flatMap(({ state, hash, before }) => (state === "erased" && !before.hasBytes ? hash : [])),
+  );
+  const repeated: FileName[] = [];
+  for (const removal of removals) if (await repeat(services, removal)) repeated.push(removal);
+  return repeated.map(({ collection, hash }) => ({ collection, hash }));
+}
+
+async function repeat(services: RestoreTarget["services"], removal: Removal): Promise<boolean> {
+  const { collection, hash, state, decision, isInMirror, before } = removal;
+  const withVersions = state === "replaced" ? undefined : "returned";
+  if (state !== "replaced" && (before.isShown || (before.hasBytes && state === "erased"))) {
+    const { cause, by, isDateUnknown } = decision;
+    return hideFile(services, removal, {
+      cause,
+      by,
+      isDateUnknown,
+      isInMirror,
+      withVersions,
+      isErased: state === "erased",
     });
   }
-  return removals.map(({ collection, hash }) => ({ collection, hash }));
+  // No bytes are at stake.
+  await services.withdrawals.withdraw(collection, hash, AbortSignal.abort(), { ...decisionFor(removal), withVersions });
+  return true;
+}
+
+/** Whether a file was taken down only because a copy without an erased page has replaced it. */
+function isOnlyRewritten(rewrites: ReadonlyMap<string, Rewrite>, outcomes: Outcomes, original: FileName): boolean {
+  const chain = new Set([original.hash]);
+  for (const hash of chain) {
+    const file = { ...original, hash };
+    const rewrite = rewrites.get(fileKey(file));
+    if (!outcomes.has(subjectKey(file))) return true;
+    if (rewrite === undefined || rewrite.isUndone) return false;
+    if (rewrite.copy === undefined) return true;
+    chain.add(rewrite.copy);
+  }
+  return false;
 }
 
 const isArrival = ({ type, hash }: HistoryEvent): boolean =>
   hash !== undefined && (type === "added" || type === "readmitted");
 
 /**
- * The lines lack the uploads, so only times can tell whether a withdrawal knew of one. They decide between erasing the file
- * and keeping it in the trash, never whether it is shown.
+ * The lines lack the uploads, so only times can tell whether a withdrawal knew of one. They never decide whether
+ * the file is shown.
  */
 function cameAfter({ collection, hash = "", at }: HistoryEvent, sent: JournalHistory): boolean {
   const seconds = (time = ""): number => Math.floor(Date.parse(time) / 1_000);

@@ -15,14 +15,12 @@ import { lineSelector, ONLY_FILES } from "../../archive/catalog/selected-lines.t
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { editStateOf } from "../../archive/edits/edit-states.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
-import { eventDecoder } from "../../archive/history/decode.ts";
 import { mergeJournals, readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { closedIfDisputed } from "../../archive/history/merge-values.ts";
 import { maskDamage } from "../../archive/journal-fixity/damaged-lines.ts";
 import { decodeEntry } from "../../archive/lifecycle/stored-entry.ts";
 import type { BackupLocation } from "../../contract/config/bucket-fields.ts";
-import { membersOf } from "../../contract/settings/accept-entries.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
 import { type BackupReader, readBackups, readCurrent, withLines } from "./backup-reader.ts";
 import { restrictionsKey, type StoredBackup, storedBackups, successorKey } from "./bucket-layout.ts";
@@ -31,6 +29,7 @@ import { type ArchiveName, readHistory } from "./history.ts";
 import { namesFiles } from "./journal-lines.ts";
 import { laterRecords, recordChanges, recordsNamedBy } from "./mirror-records.ts";
 import { OwnJournal } from "./own-journal.ts";
+import { RestrictingLines } from "./restricting-lines.ts";
 import { withDigest } from "./restriction-digests.ts";
 
 interface Parts {
@@ -42,32 +41,63 @@ interface Parts {
   readonly own: ArchiveName;
 }
 
+interface StoredRestrictions {
+  readonly lines: string;
+  /** The journal lacks a part of the backup itself. */
+  readonly isBehind: boolean;
+}
+
+interface Reading {
+  /** The name of the last backup that was made from this volume. */
+  readonly lastMade: string | undefined;
+  /** Limits the wait for the bucket's first answers. Once they show a loss, the rest is read however long that takes. */
+  readonly within: AbortSignal;
+}
+
 /**
- * The lines that were added to the archive's newest backup, and to those before the loss of its volume if it was made
- * while the archive was empty. `undefined` if the archive is still empty.
+ * The restrictions in the archive's newest backup that the journal may lack, and in those before the loss of its volume if it
+ * was made while the archive was empty. `undefined` if the archive is still empty.
  *
  * @throws {BucketError} {PeerError}
  */
-export async function storedRestrictions(parts: Parts, signal: AbortSignal): Promise<string | undefined> {
+export async function storedRestrictions(
+  parts: Parts,
+  { lastMade, within }: Reading,
+  signal: AbortSignal,
+): Promise<StoredRestrictions | undefined> {
   const { journal, destination, ownIds } = parts;
   await using bucket = await openBucketOfSecret(destination, READ_ONLY);
-  const reader = await readBackups(bucket, signal);
+  const reader = await readBackups(bucket, within);
   const newest = newestOwnBackup(reader.backups, ownIds());
   if (newest === undefined) {
     const inherited = await inheritedBackup(reader, parts);
-    return inherited === undefined ? "" : await reader.restrictions({ ...inherited, restrictions: undefined });
+    const lines = inherited === undefined ? "" : await reader.restrictions({ ...inherited, restrictions: undefined });
+    return { lines, isBehind: false };
   }
   const lost = (await namesFiles(reader.journal(newest))) ? [] : ((await reader.origin(newest))?.uncontinued ?? []);
   const isLost = ({ archive, at }: StoredBackup) =>
     ownIds().includes(archive) && lost.some((one) => one.archive === archive && one.at === at);
   const isEmpty = !(await namesFiles(createReadStream(journal)));
-  let lines = "";
+  let [lines, isBehind] = ["", false];
   for (const backup of [...reader.backups.filter(isLost), newest]) {
     // A lost volume has to stay empty, or neither a restore nor a read replica could fill it.
     if (isEmpty && (await namesFiles(reader.journal(backup)))) return undefined;
-    // A trial copy must not erase the files of a running archive.
-    lines += await reader.restrictions({ ...backup, successor: undefined });
+    // A copy under another node id decides nothing about a running archive.
+    const added = await reader.restrictions({ ...backup, successor: undefined });
+    if (backup.at !== lastMade && !(await new OwnJournal(journal).beginsWith(reader, backup))) {
+      isBehind = true;
+      lines += await restrictionsIn(bucket.read(backup.journal, signal));
+    }
+    lines += added;
   }
+  return { lines, isBehind };
+}
+
+async function restrictionsIn(journal: Readable): Promise<string> {
+  const restricting = new RestrictingLines();
+  let lines = "";
+  for await (const line of parsedLines(journal, RESTRICTING_KINDS))
+    if (restricting.isWanted(line)) lines += lineText(line);
   return lines;
 }
 
@@ -95,13 +125,8 @@ export class RestrictionBackup {
   /** Whether the journal begins with that of the backup. */
   #isBeginning = false;
   #readBytes = 0;
-  readonly #decode = eventDecoder();
+  readonly #restricting = new RestrictingLines();
   #unsent: JournalLine[] = [];
-  /** By `keyOf`: the files that the journal has withdrawn so far, and those that a mirror keeps in spite of that. */
-  readonly #withdrawn = new Set<string>();
-  readonly #quarantined = new Set<string>();
-  /** By `editKey`, for the kinds with `progress`: the other members of the last value, as JSON. */
-  readonly #terms = new Map<string, string>();
 
   constructor(parts: Parts, fence: WriteFence) {
     this.#fence = fence;
@@ -181,42 +206,12 @@ export class RestrictionBackup {
       maskDamage(journal, bytes, this.#readBytes);
       // The last line may still be incomplete.
       const length = bytes.lastIndexOf("\n") + 1;
-      this.#unsent.push(...select(bytes.subarray(0, length), this.#readBytes).filter((line) => this.#isWanted(line)));
+      this.#unsent.push(
+        ...select(bytes.subarray(0, length), this.#readBytes).filter((line) => this.#restricting.isWanted(line)),
+      );
       this.#readBytes += length;
       rest = bytes.subarray(length);
     }
-  }
-
-  /** Must see each line once, in order. */
-  #isWanted(line: ParsedLine): boolean {
-    const event = this.#decode(line);
-    if (line.edit !== undefined) return this.#isWantedEdit(line.edit);
-    if (event === undefined) return false;
-    const key = keyOf(event);
-    if ("shelf" in event) {
-      // An entry on a shelf keeps a restore from erasing the file.
-      if (event.shelf === "trash") return true;
-      if (event.type === "kept") this.#quarantined.add(key);
-      else this.#quarantined.delete(key);
-      // A file also leaves the quarantine when an adoption moves it, and a restore would take that for a consent to erase it.
-      return event.type === "kept";
-    }
-    // An upload ends the withdrawal of its file.
-    if (event.type === "added") return this.#withdrawn.delete(key);
-    // A further withdrawal comes without an entry, so it could erase the file without the holder's consent.
-    if (this.#quarantined.has(key) && this.#withdrawn.has(key)) return false;
-    this.#withdrawn.add(key);
-    return true;
-  }
-
-  #isWantedEdit(edit: Edit): boolean {
-    const { waitsForBackup, progress } = editStateOf(edit.kind) ?? {};
-    if (progress === undefined) return waitsForBackup !== true;
-    const members = Object.entries(membersOf(edit.value)).filter(([name]) => !progress.includes(name));
-    const terms = JSON.stringify(members.sort(([one], [other]) => (one < other ? -1 : 1)));
-    if (terms === this.#terms.get(editKey(edit))) return false;
-    this.#terms.set(editKey(edit), terms);
-    return true;
   }
 
   /** Drops the lines that the bucket has. Positions alone cannot tell, because a restore or a promotion changes the journal. */

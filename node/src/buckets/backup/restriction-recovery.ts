@@ -1,10 +1,12 @@
 /**
- * Applies the restrictions that were added to the newest backup and that the journal lacks: after a rollback of the
+ * Applies the restrictions in the newest backup that the journal lacks: after a rollback of the
  * volume, a forced promotion, or a restore that has left them to this component.
  */
+
 import { createReadStream } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Readable } from "node:stream";
+import { AdminBackupSchema } from "../../contract/admin/admin-api.ts";
 import type { NodeConfig } from "../../contract/config/config-schema.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists } from "../../platform/files/durable-file.ts";
@@ -13,13 +15,14 @@ import type { Component } from "../../platform/lifecycle/component.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
 import { namesFiles } from "./journal-lines.ts";
+import { parseReport } from "./requests.ts";
 import type { RestoredRules } from "./required-rules.ts";
 import type { RestoreTarget } from "./restore-restrictions.ts";
 
 interface Parts extends Pick<RestoreTarget, "services"> {
   readonly config: Pick<NodeConfig, "dataDir" | "backup" | "name" | "namespace">;
   readonly ownIds: () => readonly string[];
-  /** Erasing a file deletes its object in the archive's bucket. */
+  /** The withdrawal of a file that the archive lacks deletes its object in the archive's bucket. */
   readonly beforeErasing: (hashes: readonly string[]) => Promise<void>;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -71,18 +74,21 @@ export class RestrictionRecovery implements Component {
     if (this.#state === "complete" || config.backup === undefined) return true;
     const { storedRecords, storedRestrictions } = await import("./restriction-backup.ts");
     const { hasLaterRecord } = await import("./mirror-records.ts");
-    const { journal } = dataFiles(config.dataDir);
+    const { journal, backup } = dataFiles(config.dataDir);
     if (this.#state === "volume-lost" && !(await namesFiles(createReadStream(journal)))) return false;
     const within = waitMs === undefined ? signal : anySignal([signal, AbortSignal.timeout(waitMs)]);
     const place = { journal, destination: config.backup.destination, ownIds, own: config };
-    const lines = await storedRestrictions(place, within);
-    if (lines !== undefined) await this.#apply(lines);
-    if (lines !== undefined && (await hasLaterRecord(Readable.from([lines]), services.edits))) {
+    const lastMade = parseReport(AdminBackupSchema, await readIfExists(backup))?.lastSuccess;
+    const stored = await storedRestrictions(place, { lastMade, within }, signal);
+    this.#state = stored === undefined ? "volume-lost" : "unknown";
+    if (stored === undefined) return false;
+    await this.#apply(stored.lines);
+    if (stored.isBehind || (await hasLaterRecord(Readable.from([stored.lines]), services.edits))) {
       const { writeEdits } = await import("./restore-restrictions.ts");
-      await writeEdits(services, await storedRecords(place, lines, within));
+      await writeEdits(services, await storedRecords(place, stored.lines, signal));
     }
-    this.#state = lines === undefined ? "volume-lost" : "complete";
-    return lines !== undefined;
+    this.#state = "complete";
+    return true;
   }
 
   async #keepRestoredRules(): Promise<void> {

@@ -80,7 +80,7 @@ export class BucketProgress {
 
   /** Whether deletions wait for nothing but the successor, which usually takes a moment. */
   get isAwaitingSuccessor(): boolean {
-    return this.waiting.size > 0 && !this.isUnmerged;
+    return this.waiting.isAwaitingMembers && !this.isUnmerged;
   }
 
   get isUnmerged(): boolean {

@@ -83,6 +83,8 @@ test("a postponed deletion leaves its list only after it is stored as waiting", 
         return [];
       },
       release: () => Promise.reject(new Error("away")),
+      refuse: () => {},
+      retry: async () => {},
     },
     remember: async () => {
       stored.waiting = [...waiting];

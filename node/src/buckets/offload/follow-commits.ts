@@ -5,8 +5,10 @@
  * A volume may be a copy of another node's, with marks that point to that node's objects. That node may delete them at
  * any time, so this node creates its own.
  */
+
 import type { HoldingQueries, OffloadService } from "../../archive/archive.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
+import { refusalIn } from "../../archive/bucket/errors.ts";
 import type { ArchiveFile, BucketCopies } from "./bucket-copies.ts";
 import type { FolderListing } from "./folder-listing.ts";
 import type { RunningDeletions } from "./running-deletions.ts";
@@ -30,7 +32,7 @@ export interface Postponements {
 
 export interface FollowDeps {
   readonly postponements?: Postponements | undefined;
-  readonly waiting?: Pick<WaitingDeletions, "admit" | "release">;
+  readonly waiting?: Pick<WaitingDeletions, "admit" | "release" | "refuse" | "retry">;
   readonly running: Pick<RunningDeletions, "begin" | "watch">;
   readonly listing?: FolderListing | undefined;
   readonly offloads: Pick<OffloadService, "epoch" | "filesAfter" | "withdrawnAfter" | "markOf" | "offload">;
@@ -59,6 +61,7 @@ export async function followCommits(deps: FollowDeps, before: Progress, signal: 
   });
   const progress = await deleteWithdrawn(deps, begun, admit, signal);
   await deps.waiting?.release((hashes) => deleteUnused(deps, hashes, async (due) => due, signal), signal);
+  await deps.waiting?.retry((hashes) => deleteUnused(deps, hashes, admit, signal));
   return sendNew(deps, progress, signal);
 }
 
@@ -105,7 +108,7 @@ async function deleteWithdrawn(deps: FollowDeps, before: Progress, admit: Choice
 }
 
 async function deleteUnused(
-  { holdings, copies, postponements, running }: FollowDeps,
+  { holdings, copies, postponements, running, waiting }: FollowDeps,
   all: readonly string[],
   choose: Choice,
   signal: AbortSignal,
@@ -116,7 +119,13 @@ async function deleteUnused(
     const spared = await postponements?.postpone(hashes, signal);
     const held = new Set((await holdings.filesOf(hashes, signal)).map(({ hash }) => hash));
     const gone = hashes.filter((hash) => !held.has(hash) && !spared?.has(hash));
-    await copyConcurrently(await choose(gone), (hash) => running.watch(hash, copies.delete(hash, signal)));
+    await copyConcurrently(await choose(gone), (hash) =>
+      running.watch(hash, copies.delete(hash, signal)).catch((error: unknown) => {
+        const reason = refusalIn(error);
+        if (waiting === undefined || reason === undefined) throw error;
+        waiting.refuse(hash, reason);
+      }),
+    );
   }
 }
 

@@ -44,6 +44,7 @@ export interface Offloading extends Component {
   readonly isUnmerged: () => boolean;
   /** See `BucketProgress.mayFormerDelete`. */
   readonly mayFormerDelete: () => boolean;
+  readonly refusalProblem: () => string | undefined;
   /** See `leftoversOf`. It does not ask the bucket. */
   readonly leftovers: (signal: AbortSignal) => ReturnType<typeof leftoversOf>;
 }
@@ -67,6 +68,7 @@ export function createOffloading(parts: OffloadingParts): Offloading {
     check: (hash, signal, isComplete) => parts.services.stored.check(hash, signal, isComplete),
     isUnmerged: () => false,
     mayFormerDelete: () => false,
+    refusalProblem: () => undefined,
     leftovers: async () => undefined,
     start: async () => undefined,
     stop: async () => undefined,
@@ -156,6 +158,7 @@ function offloadingTo(objectStore: ObjectStoreConfig, parts: OffloadingParts): O
     },
     isUnmerged: () => progress?.isUnmerged === true,
     mayFormerDelete: () => progress?.mayFormerDelete === true,
+    refusalProblem: () => progress?.waiting.refusalProblem,
     leftovers: async (requested) => leftoversOf(parts, await readOffloadState(parts), requested),
     start: async () => {
       following = follow();

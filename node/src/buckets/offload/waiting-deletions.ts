@@ -1,7 +1,8 @@
 /**
  * Decides when the object of a withdrawn file may be deleted. Another member may have nothing but that object: a former
  * primary that has added the file again, or a successor that lacks the withdrawal. So a deletion waits for both, unless the
- * file was taken down. See docs/internals/fencing.md#files-in-a-bucket.
+ * file was taken down. See docs/internals/fencing.md#files-in-a-bucket. A deletion that the bucket refuses, as under a retention
+ * lock, waits here too.
  */
 import type { ArchiveServices } from "../../archive/archive.ts";
 import type { WithdrawnHashes } from "./withdrawn-hashes.ts";
@@ -22,6 +23,9 @@ export interface WaitingParts {
   readonly replicas: ReplicaPositions;
 }
 
+/** A refused deletion is tried again after as long as it has waited, within these limits. */
+const RETRY = { firstMs: 60_000, maxMs: 3_600_000 } as const;
+
 /** It keeps nothing on the volume: after a restart, the caller goes through all withdrawals again. */
 export class WaitingDeletions {
   readonly #parts: WaitingParts;
@@ -29,13 +33,42 @@ export class WaitingDeletions {
   readonly #waiting = new Map<string, number>();
   /** A takedown also covers the shorter versions of its file, whose objects may be waiting. */
   #hasNewTakedown = false;
+  /** By hash, with the times of `performance.now`. */
+  readonly #refused = new Map<string, { readonly sinceMs: number; readonly retryMs: number }>();
+  #lastRefusal = "";
 
   constructor(parts: WaitingParts) {
     this.#parts = parts;
   }
 
   get size(): number {
-    return this.#waiting.size;
+    return this.#waiting.size + this.#refused.size;
+  }
+
+  get isAwaitingMembers(): boolean {
+    return this.#waiting.size > 0;
+  }
+
+  get refusalProblem(): string | undefined {
+    if (this.#refused.size === 0) return undefined;
+    return `the bucket refuses to delete ${this.#refused.size} withdrawn files, and so still has them (${this.#lastRefusal})`;
+  }
+
+  refuse(hash: string, reason: string): void {
+    const nowMs = performance.now();
+    const sinceMs = this.#refused.get(hash)?.sinceMs ?? nowMs;
+    this.#refused.set(hash, {
+      sinceMs,
+      retryMs: nowMs + Math.min(RETRY.maxMs, Math.max(RETRY.firstMs, nowMs - sinceMs)),
+    });
+    this.#lastRefusal = reason;
+  }
+
+  /** Passes on the refused ones that are due. They are forgotten unless `remove` throws, or they are refused again. */
+  async retry(remove: (hashes: readonly string[]) => Promise<void>): Promise<void> {
+    const due = [...this.#refused].filter(([, { retryMs }]) => retryMs <= performance.now());
+    await remove(due.map(([hash]) => hash));
+    for (const [hash, entry] of due) if (this.#refused.get(hash) === entry) this.#refused.delete(hash);
   }
 
   /**

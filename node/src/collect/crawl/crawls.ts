@@ -40,7 +40,7 @@ export interface CrawlsParts
   /** Hands sites to crawls that have no entry. */
   readonly sites?: SiteSource;
   readonly services: SiteServices &
-    Pick<ArchiveServices, "collectionList" | "mirrorStates"> & {
+    Pick<ArchiveServices, "collectionList" | "mirrorStates" | "pageFiles" | "trials"> & {
       readonly withdrawnPages: Pick<PageWithdrawalService, "of">;
       readonly erasureStore: Pick<ErasureStore, "isSkippedInCrawls" | "onChange">;
     };

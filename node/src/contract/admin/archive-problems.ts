@@ -56,6 +56,11 @@ export const PROBLEM_KINDS = {
     "the bucket or folder of the files fails",
     "Check the bucket and its credentials, or the folder's mount.",
   ),
+  "deletion-refused": warning(
+    "storage",
+    "the bucket or folder refuses to delete withdrawn files",
+    "End its retention lock or hold, or allow deletions. The archive keeps trying.",
+  ),
   "folder-unresponsive": error("storage", "a mounted folder does not respond", "Check the file server."),
   "folder-permissions": warning(
     "storage",
@@ -175,6 +180,11 @@ export const PROBLEM_KINDS = {
     "federation",
     "a holder has not confirmed a takedown or new rules for an hour",
     "Ask its staff, or remove it if it is gone for good.",
+  ),
+  "custodian-needed": warning(
+    "federation",
+    "files with hidden captures have no copy, because only custodians get them",
+    "Name a holder as a custodian.",
   ),
   "holder-full": warning("federation", "a holder has no room for further files", "Ask it for more space."),
   "holder-too-old": warning(

@@ -94,7 +94,17 @@ export const MirrorStatusSchema = Type.Object({
   state: Type.Enum(["Waiting", "Following", "OwnerUnreachable", "Refused", "Closed", "Conflict", "Removed"]),
   reason: Type.Optional(
     Type.Enum(
-      ["trashed", "deleted", "owner-left", "new-owner", "revoked", "unknown-rule", "unsupported", "not-custodian"],
+      [
+        "trashed",
+        "deleted",
+        "undeclared",
+        "owner-left",
+        "new-owner",
+        "revoked",
+        "unknown-rule",
+        "unsupported",
+        "not-custodian",
+      ],
       { description: "Why it is closed or copies nothing, where the state does not tell. Releases add new ones." },
     ),
   ),

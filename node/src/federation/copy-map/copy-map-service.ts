@@ -68,3 +68,7 @@ export interface VerifyReceipt {
   /** Holders that did not respond, refused, or are plain peers. */
   readonly skipped: readonly string[];
 }
+
+/** The archives that have a file, or say so. */
+export const listersOf = (file: FileCopies | undefined): readonly string[] =>
+  file === undefined ? [] : [...file.verifiedBy, ...file.claimedBy];

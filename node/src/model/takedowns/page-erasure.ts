@@ -41,6 +41,8 @@ const ObstacleSchema = Type.Object({
     "copy-missing",
     "failed",
     "unconfirmed",
+    "other-history",
+    "spare-volume",
     "unattributed",
     "unread",
     "unmerged",
@@ -51,7 +53,7 @@ const ObstacleSchema = Type.Object({
   collection: optionalText("The collection that has the file. Absent unless the caller manages it"),
   hash: optionalText("The file that it concerns"),
   subject: optionalText(
-    "The name of the file, holder or replica, the message of a failure, or the number of `unread` files",
+    "The name of the file, holder, replica or volume claim, the message of a failure, or the number of `unread` files",
   ),
 });
 export type ErasureObstacle = ValueOf<typeof ObstacleSchema>;

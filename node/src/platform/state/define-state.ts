@@ -45,6 +45,12 @@ export interface EditState extends Described {
   readonly kind: string;
   readonly merge: Merge;
   readonly liveRestore: LiveRestore;
+  /**
+   * For a value that makes the archive erase: the form in which a restore takes it from another history.
+   *
+   * @param own - `undefined` if the archive has none
+   */
+  readonly fromOtherHistory?: (other: unknown, own: unknown) => unknown;
   /** If a backup has such a value, an archive that never had one for that key does not continue the backup. */
   readonly mustContinue?: (value: unknown) => boolean;
   /** Its restrictions are not sent to the bucket between backups, because they change often or need other state. */

@@ -14,7 +14,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../archive/storage/database.ts";
 import { isDamage, isDatabaseError, removeSetAside } from "./schema.ts";
 
-/** Only a database up to this size is rewritten, because `VACUUM` holds a copy in memory, and blocks the writer. */
+/** Only a database up to this size is rewritten after each withdrawal, because `VACUUM` blocks the writer. */
 const MAX_REWRITTEN_BYTES = 32 * 1024 ** 2;
 const PAGES_PER_STEP = 8_192;
 /**
@@ -56,6 +56,8 @@ export class Scrubber {
    */
   #freePages: "unknown" | "filled" | "clean";
   #restsUntilMs = Number.NEGATIVE_INFINITY;
+  /** The sequence number of the last withdrawal before the database was last rewritten, and whether the log is empty since. */
+  #rewritten: { readonly withdrawal: number; isComplete: boolean } | undefined;
 
   /**
    * @param database - the only connection that writes to the database. Progress is stored in its table `meta`, which must
@@ -102,6 +104,29 @@ export class Scrubber {
     this.#restsUntilMs = nowMs() + Math.max(restMs, hasAdvanced ? 0 : REST.afterFailureMs);
   }
 
+  isRewritten(withdrawal: number): boolean {
+    return this.#file === null || (this.#rewritten?.withdrawal === withdrawal && this.#rewritten.isComplete);
+  }
+
+  /** Rewrites the database at any size, outside of transactions. @returns false if room is lacking, or a reader is in the way */
+  rewrite(withdrawal: number): boolean {
+    if (this.#file === null || this.isRewritten(withdrawal)) return true;
+    if (this.#rewritten?.withdrawal !== withdrawal) {
+      if (!this.#canRewrite(this.#file, Number.POSITIVE_INFINITY)) return false;
+      // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it.
+      const folder = dirname(this.#file).replaceAll("'", "''");
+      this.#database.exec(`PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '${folder}'`);
+      try {
+        this.#database.exec("VACUUM");
+      } finally {
+        this.#database.exec("PRAGMA temp_store_directory = ''; PRAGMA temp_store = MEMORY");
+      }
+      this.#rewritten = { withdrawal, isComplete: false };
+    }
+    this.#rewritten.isComplete = this.#emptyLog();
+    return this.#rewritten.isComplete;
+  }
+
   /**
    * Does the next part of overwriting deleted text: first in the main database file, then in the write-ahead log.
    *
@@ -123,10 +148,10 @@ export class Scrubber {
     return true;
   }
 
-  #canRewrite(file: string): boolean {
+  #canRewrite(file: string, maxBytes = this.#maxRewrittenBytes): boolean {
     const bytes = (this.#pragma("page_count") - this.#pragma("freelist_count")) * this.#pragma("page_size");
     const { bavail, bsize } = statfsSync(dirname(file));
-    return bytes <= this.#maxRewrittenBytes && 4 * bytes <= bavail * bsize;
+    return bytes <= maxBytes && 4 * bytes <= bavail * bsize;
   }
 
   /**

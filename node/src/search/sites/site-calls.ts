@@ -34,7 +34,9 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
     collections?.has(name) === false && catalog.fileFrom(name, 0) === undefined && !follower.hasChangedFiles;
   /** Only after an update, because the builder does not know all collections before. */
   let isScrubWanted = false;
+  let isRewriteWanted = false;
   const scrubIfWanted = (): void => {
+    isRewriteWanted &&= !scrubber.rewrite(follower.withdrawal);
     if (!isScrubWanted) return;
     views.forget(isErased);
     if (scrubber.isDue(follower.withdrawal, nowMs)) scrubber.step(follower.withdrawal, nowMs);
@@ -108,6 +110,11 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
       // The last withdrawal leaves the database only with the cards that are made after it.
       if (builder.running === undefined && builder.failure === undefined) scrubIfWanted();
       return !isScrubWanted;
+    },
+    rewrite: () => {
+      isRewriteWanted = !scrubber.isRewritten(follower.withdrawal);
+      if (builder.running === undefined) scrubIfWanted();
+      return !isRewriteWanted;
     },
     isRunning: () => {
       if (builder.failure !== undefined) throw builder.failure;

@@ -57,6 +57,8 @@ export type SiteListCalls = {
    * `undefined` if this thread has had no update
    */
   readonly scrub: (input: undefined) => boolean | undefined;
+  /** See `SiteListService`. */
+  readonly rewrite: (input: undefined) => boolean;
   readonly isRunning: (input: undefined) => boolean;
 };
 
@@ -181,6 +183,11 @@ export class SiteList implements SiteListService {
   async usage(collection: string, days: Days | undefined, signal: AbortSignal): Promise<SiteUsage> {
     const usage = await this.#read(collection, (view) => this.#thread.call("usage", { view, days }, signal));
     return usage ?? { sites: new Map(), total: undefined, isUpdating: false };
+  }
+
+  async rewrite(signal: AbortSignal): Promise<boolean> {
+    await this.#discarding;
+    return this.#thread.call("rewrite", undefined, signal);
   }
 
   async frontPages(collections: readonly string[], limit: number, signal: AbortSignal): Promise<readonly FrontPages[]> {

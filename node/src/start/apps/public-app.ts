@@ -65,6 +65,7 @@ import type { OpenIdLogin } from "../../web/login/openid-login.ts";
 import { keepResponsesPrivate } from "../../web/login/private-responses.ts";
 import { addAppearance } from "../../web/requests/appearance.ts";
 import type { CallerOf } from "../../web/requests/authenticate.ts";
+import { type AwaitOwnersOptions, delayMirrorReads } from "../../web/requests/await-owners.ts";
 import { reportUnlistedProxies } from "../../web/requests/client-address.ts";
 import { addClientCertificates, type ClientCertificates } from "../../web/requests/client-certificates.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
@@ -92,7 +93,7 @@ import { restrictInnerRequests } from "../../web/tunnels/inner-requests.ts";
 import type { TunnelEnd } from "../../web/tunnels/tunnel-ends.ts";
 import { CAPTURE_PATH, TICKET_PATH } from "../../web/ui/paths.ts";
 
-export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing {
+export interface PublicAppOptions extends AppOptions, MemberCheck, Balancing, AwaitOwnersOptions {
   readonly services: ArchiveServices;
   readonly federated: FederatedSearchService;
   /** Captures of this archive and of its peers. */
@@ -210,6 +211,7 @@ export function addArchiveHooks(app: FastifyInstance, options: PublicAppOptions)
   addShownNames(app, options.callerOf, (caller) => shownNames(options, caller));
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);
+  delayMirrorReads(app, options);
   fenceChanges(app, options.state.fence);
   if (options.replicaWait !== undefined) nameLackingReplicas(app, options.replicaWait);
   if (options.certificates !== undefined) addClientCertificates(app, options.certificates);

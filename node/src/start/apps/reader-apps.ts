@@ -17,6 +17,7 @@ import { limitUntrusted } from "../../web/limits/limit-untrusted.ts";
 import { keepResponsesPrivate } from "../../web/login/private-responses.ts";
 import { describeRoutes } from "../../web/openapi.ts";
 import { addAppearance } from "../../web/requests/appearance.ts";
+import { delayMirrorReads } from "../../web/requests/await-owners.ts";
 import { reportUnlistedProxies } from "../../web/requests/client-address.ts";
 import { PUBLIC } from "../../web/requests/declarations.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
@@ -107,6 +108,7 @@ export async function createReplayApp(
   redirectForeignLinks(app, options);
   if (options.primary !== undefined) addPrimaryForwarding(app, options.primary, options.isDividedMirror);
   refuseWhileOutdated(app, options);
+  delayMirrorReads(app, options);
   await limitUntrusted(app, options.callerOf, options.untrusted);
   const captures = captureOptions(options);
   await app.register(captureRoutes, { ...captures, isContentOnly: true, onLookup: options.onLookup });

@@ -16,6 +16,7 @@ import { type AppOptions, createApp } from "../../web/app.ts";
 import { limitUntrusted } from "../../web/limits/limit-untrusted.ts";
 import type { UntrustedLimits } from "../../web/limits/untrusted-slots.ts";
 import { addAppearance } from "../../web/requests/appearance.ts";
+import { type AwaitOwnersOptions, delayMirrorReads } from "../../web/requests/await-owners.ts";
 import { enforceRoles } from "../../web/requests/enforce-roles.ts";
 import { type OutdatedOptions, refuseWhileOutdated } from "../../web/requests/outdated-replica.ts";
 import { SITE_PATH } from "../../web/requests/site-request.ts";
@@ -45,7 +46,7 @@ export async function addSites(
 
 /** Creates a handler for archived sites only, for a caller with its own HTTP server. */
 export async function createSites(
-  options: AppOptions & OutdatedOptions,
+  options: AppOptions & OutdatedOptions & AwaitOwnersOptions,
   siteCaptures: SiteCaptures,
 ): Promise<{ readonly answer: RequestListener; readonly close: () => Promise<void> }> {
   const captures = { ...siteCaptures, callerOf: siteCallers(siteCaptures) };
@@ -55,6 +56,7 @@ export async function createSites(
   excludeRobots(sites);
   enforceRoles(sites);
   refuseWhileOutdated(sites, options);
+  delayMirrorReads(sites, options);
   await limitUntrusted(sites, captures.callerOf, captures.untrusted);
   await sites.register(siteProbeRoutes);
   await sites.register(flashPlayerRoutes);

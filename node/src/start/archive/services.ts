@@ -382,6 +382,10 @@ function pageWithdrawalService(
     },
     filesEverWith: (collection, page, signal) =>
       index.read("filesEverWith", { collection, ranges: hiddenCaptures(page) }, signal),
+    filesWithHidden: async (entry, signal) => {
+      const ranges = hiddenUnder({ ...entry, embargoSeconds: 0 });
+      return ranges.length === 0 ? [] : index.read("filesEverWith", { collection: entry.name, ranges }, signal);
+    },
     stillShownIn: others.showing,
     previewLoss: (name, change, signal) => {
       const [now, withdrawn] = [new Date(), pages.hiddenWithout(name, "page" in change ? change.storedAs : undefined)];

@@ -29,6 +29,15 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
     leftInObjectStore: buckets.leftovers,
     textGoneUpTo: () => Math.min(services.withdrawals.textScrubbedUpTo(), buckets.snapshotsCleanUpTo()),
     onUnknownFiles: (listener) => buckets.unknownFiles.onChange(listener),
+    otherVolumes: async () => {
+      const document = node.identity.federation.current;
+      // The document of another archive, as on a cloned volume, names other pods.
+      if (document?.node !== node.config.name) return [];
+      return [
+        ...(document.spareVolumes ?? []).map((subject) => ({ kind: "spare-volume", subject }) as const),
+        ...((await node.replicaWait?.lacking()) ?? []).map((subject) => ({ kind: "replica", subject }) as const),
+      ];
+    },
     fence: node.state.fence,
     unstoredFiles: () => unstoredFilesIn(node.config.dataDir),
     nextChange: () => services.holdings.nextChange(),

@@ -50,6 +50,7 @@ export async function createListeners(node: WithFeatures, recovery: ReturnType<t
   const routes: Omit<PublicAppOptions, "listener"> = {
     ...{ logger, metrics, state, work, nodeId, logins, openId, balancer, tunnels, secrets },
     ...node.admitted,
+    awaitOwners: node.mirrors.awaitOwners,
     successor: node.successor,
     replicaWait: node.replicaWait,
     publicUrl: config.publicUrl,

@@ -55,6 +55,8 @@ export interface IssueContext {
   /** Trusted peers and sync policies; absent means none. */
   readonly federation?: NodeFederation;
   readonly requests?: BackupRequests | undefined;
+  /** See `FederationDocument`. */
+  readonly spareVolumes?: readonly string[];
   readonly now: Date;
 }
 
@@ -204,9 +206,18 @@ function trustOf({ node, federation }: IssueContext): Omit<TrustDocument, keyof 
   return { node: node.name, mode: node.trustMode, require: node.trustRequire, ...members };
 }
 
-function federationOf({ node, federation, requests }: IssueContext): Omit<FederationDocument, keyof Issued> {
+function federationOf(context: IssueContext): Omit<FederationDocument, keyof Issued> {
+  const { node, federation, requests, spareVolumes = [] } = context;
+  const spare = spareVolumes.length > 0 && { spareVolumes: spareVolumes.toSorted() };
   const content = federation?.federation ?? { peers: [], policies: [] };
-  return { node: node.name, ...content, ...assignmentOf(node), members: podsOf(node), ...(requests && { requests }) };
+  return {
+    node: node.name,
+    ...content,
+    ...assignmentOf(node),
+    members: podsOf(node),
+    ...spare,
+    ...(requests && { requests }),
+  };
 }
 
 function podsOf({ name, replicas, readers }: EffectiveNode): string[] {

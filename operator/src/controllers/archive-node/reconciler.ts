@@ -481,7 +481,7 @@ async function issueSettings(deps: Deps, { object, node, observed, files, now }:
   return issued;
 }
 
-function issueContext(deps: Deps, { object, node, peering, now }: PeeredArchive): IssueContext {
+function issueContext(deps: Deps, { object, node, observed, peering, now }: PeeredArchive): IssueContext {
   const createdAt = object.metadata.creationTimestamp;
   if (createdAt === undefined) throw new TypeError(`${keyText(node)} has no creationTimestamp`);
   return {
@@ -491,5 +491,6 @@ function issueContext(deps: Deps, { object, node, peering, now }: PeeredArchive)
     stored: storedDocuments(object, deps.caches, nodeFacts(deps.facts, keyText(node))),
     federation: peering.federation,
     requests: openRequests(object),
+    spareVolumes: observed.claims.flatMap(({ name, isSpare, bound }) => (isSpare && bound ? name : [])),
   };
 }

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import type { IntakeService } from "../../../archive/archive.ts";
+import type { ArchiveServices, IntakeService } from "../../../archive/archive.ts";
 import type { OriginalService } from "../../../archive/services/revisit-service.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
@@ -34,6 +34,7 @@ export interface CrawlPollerParts {
   readonly retention: CrawlRetention;
   readonly intake: IntakeService;
   readonly originals: OriginalService;
+  readonly services: Pick<ArchiveServices, "pageFiles" | "trials">;
   readonly sharing: Pick<SharedCrawls, "pollPeers" | "shares" | "applyProgress" | "overall" | "pauseMs">;
   readonly metrics: CrawlMetrics;
   readonly logger: Logger;
@@ -161,7 +162,7 @@ export class CrawlPoller {
     await this.#noteLogins(polled, tasks);
     await siteRuns.noteDoubts(polled.crawls);
     // Nobody learns of progress, neither users nor peers, before its files are in the archive.
-    if (!(await this.#store(polled))) return 0;
+    if (!(await this.#store(polled, signal))) return 0;
     this.#shared = polled.crawls.filter(({ sites }) => sites !== undefined);
     sharing.applyProgress(polled.crawls);
     const isAwaited = await this.#publish(polled.crawls);
@@ -207,14 +208,24 @@ export class CrawlPoller {
   }
 
   /** @returns false if a file was rejected, which takes back some of the progress */
-  async #store({ files }: CrawlPollResult): Promise<boolean> {
-    const { intake, logger } = this.#parts;
+  async #store({ files }: CrawlPollResult, signal: AbortSignal): Promise<boolean> {
+    const { intake, services, logger } = this.#parts;
     let areStored = true;
     for (const { crawl, collection, origin, path } of files) {
       // The folder of a retired crawl can be removed at the next poll.
       if (!this.#isDefined(crawl)) this.#isChanged = true;
       // Also if the collection is missing: one that the configuration omits may return, and a deleted one is emptied.
-      const refusal = await storeCrawlFile(path, { collection, origin }, intake);
+      const refusal = await storeCrawlFile(path, { collection, origin }, intake, async (paths) => {
+        // A campaign has reported the hash of the whole file to its owner.
+        if (origin?.campaign !== undefined) return false;
+        return services.pageFiles
+          .separate(services.trials.parentOf(collection), paths, signal)
+          .catch((err: unknown) => {
+            signal.throwIfAborted();
+            logger.warn({ err, path }, "cannot separate the hidden pages of a crawl's file; it is stored whole");
+            return false;
+          });
+      });
       if (refusal === undefined) continue;
       logger.error({ err: refusal, path }, "a file of a crawl was rejected; its URLs are fetched again");
       this.#isChanged = true;

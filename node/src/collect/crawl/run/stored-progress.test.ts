@@ -74,7 +74,11 @@ async function setUp(skippedMs = 2_000) {
           aheadMs += skippedMs;
           const { crawls, files } = await crawler.poll({ crawls: [task] });
           for (const { path } of files) {
-            if ((await storeCrawlFile(path, { collection: "default" }, intake).catch(() => "failed")) !== undefined)
+            if (
+              (await storeCrawlFile(path, { collection: "default" }, intake, async () => false).catch(
+                () => "failed",
+              )) !== undefined
+            )
               return false;
           }
           [last] = crawls;

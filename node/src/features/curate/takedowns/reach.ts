@@ -4,6 +4,7 @@ import Type from "typebox";
 import { type AccessPolicy, requireRole } from "../../../archive/access.ts";
 import { hasRole } from "../../../archive/caller.ts";
 import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
+import { AccessError } from "../../../archive/errors.ts";
 import type { Candidate } from "../../../archive/withdrawals/other-collections.ts";
 import type { OtherFiles } from "../../../archive/withdrawals/other-files.ts";
 import type { SentRequests } from "../../../federation/withdrawals/sent-requests.ts";
@@ -16,7 +17,7 @@ import { combined } from "./content-effects.ts";
 
 /** A stopped node lacks the optional members. */
 export interface ReachNeeds {
-  readonly access?: Pick<AccessPolicy, "allReadable">;
+  readonly access?: Pick<AccessPolicy, "allReadable" | "has">;
   readonly withdrawalRequests?: { readonly sent: Pick<SentRequests, "send"> };
   readonly collectionList: { readonly all: () => readonly Candidate[]; readonly checkOwn: (name: string) => void };
   readonly changes: Pick<AuditLogService, "record">;
@@ -34,6 +35,16 @@ export function requestSender({ withdrawalRequests }: ReachNeeds, { caller }: Ca
   requireRole(caller, "administrator");
   if (withdrawalRequests === undefined) throw new OperationError("NEEDS_NODE", {});
   return withdrawalRequests.sent;
+}
+
+/** For `allowsUnknown: "stored"`. @throws {AccessError} `COLLECTION_UNKNOWN` */
+export async function checkStored(
+  { access }: Pick<ReachNeeds, "access">,
+  collection: string,
+  hasContent: () => Promise<boolean>,
+): Promise<void> {
+  if (access?.has(collection) === false && !(await hasContent()))
+    throw new AccessError("COLLECTION_UNKNOWN", { collection });
 }
 
 export const OTHER_FILES = {

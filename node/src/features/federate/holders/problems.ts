@@ -1,16 +1,19 @@
-/** The holders that have stopped copying a collection of this archive because they lack room, or are too old. */
+/** The holders that have stopped copying a collection of this archive because they lack room, are too old, or are no custodians. */
+
 import { copiesPath } from "../../../web/ui/paths.ts";
 import { naming } from "../../../web/ui/slots.ts";
+import { collectionSettingsPath } from "../../curate/collection-settings/pages.ts";
 import type { StateItem } from "../../operate/status/archive-state.ts";
 import type { ProblemSource } from "../../operate/status/problems.ts";
-import type { Services } from "../../services.ts";
 import { COPY_TEXTS } from "../copies/map-items.ts";
+import { countUncopied, type UncopiedNeeds } from "./uncopied-files.ts";
 
-type Needs = Pick<Services, "collectionHolders" | "collectionList">;
-
-export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collectionList }, { language }) => {
+export const holderProblems: ProblemSource<UncopiedNeeds> = async (needs, { language, signal }) => {
+  const { collectionHolders, collectionList } = needs;
   const { title, holders: t } = COPY_TEXTS[language];
   const own = collectionList.all().filter(({ mirror }) => mirror === undefined);
+  const uncopied = new Map<string, number>();
+  for (const entry of own) uncopied.set(entry.name, await countUncopied(needs, entry, signal));
   return own.flatMap(({ name: collection }) => {
     const item = {
       collection,
@@ -39,6 +42,15 @@ export const holderProblems: ProblemSource<Needs> = ({ collectionHolders, collec
         nextStep: t.askForUpgrade,
       }),
     );
-    return [...full, ...plain];
+    const files = uncopied.get(collection) ?? 0;
+    const custody: StateItem = {
+      ...item,
+      level: "custodian-needed",
+      path: `${collectionSettingsPath(collection)}#custody`,
+      state: t.uncopied(files),
+      reason: t.onlyCustodians,
+      nextStep: t.nameCustodian,
+    };
+    return [...full, ...plain, ...(files > 0 ? [custody] : [])];
   });
 };

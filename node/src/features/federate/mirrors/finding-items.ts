@@ -39,6 +39,7 @@ const EXPECTED: readonly Situation[] = [
   "Waiting",
   "Removed",
   "trashed",
+  "undeclared",
   "standby",
   "suspended",
   "copying",

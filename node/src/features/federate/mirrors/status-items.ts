@@ -83,7 +83,11 @@ function stateOf(status: MirrorStatus, files: MirrorFiles | undefined, language:
   if (state !== "Following") {
     // An unreachable owner is reported among the peers.
     const isExpected =
-      message === undefined || state === "Removed" || state === "OwnerUnreachable" || status.reason === "trashed";
+      message === undefined ||
+      state === "Removed" ||
+      state === "OwnerUnreachable" ||
+      status.reason === "trashed" ||
+      status.reason === "undeclared";
     return {
       state: t.states[state],
       level: isExpected ? "waiting" : "mirror-not-following",

@@ -19,6 +19,7 @@ const DISCLOSED: Readonly<Partial<Record<ProblemCode, "state" | "cause">>> = {
   "copying-stopped": "cause",
   "holder-full": "cause",
   "holder-too-old": "cause",
+  "custodian-needed": "state",
   "consent-needed": "cause",
   "copies-limit-access": "cause",
   "copies-limit-peers": "cause",

@@ -4,7 +4,7 @@ import { isRefusedAsOwn } from "../../peers/route-failures.ts";
 import { RecordError } from "../records/errors.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 import { MirrorError } from "./errors.ts";
-import { isDeletedByOwner } from "./mirror-condition.ts";
+import { isDeletedByOwner, isUndeclaredByOwner } from "./mirror-condition.ts";
 
 /** `distrusted`: this archive has blocked or removed the owner, and so has not asked it. */
 export type OwnerContact = "responds" | "not-offered" | "refuses" | "silent" | "distrusted";
@@ -12,7 +12,7 @@ export type OwnerContact = "responds" | "not-offered" | "refuses" | "silent" | "
 export interface AdoptionFacts {
   readonly contact: OwnerContact;
   readonly stored: StoredRecord | undefined;
-  /** Whether the mirror hides anything. */
+  /** Whether the mirror hides anything, or did before its owner closed it. */
   readonly isRestricted: boolean;
 }
 
@@ -34,9 +34,13 @@ export function adoptionRefusal(name: string, { contact, stored, isRestricted }:
   const refusal = (cause: string): Error => new MirrorError("NOT_ADOPTABLE", { name, reason: `${cause}; ${REMEDY}` });
   if ((stored?.revokedBy?.notice ?? stored?.record)?.trashed) return refusal("its owner can restore it from the trash");
   if (isDeletedByOwner(stored)) return undefined;
-  if (contact === "responds") return new MirrorError("OWNER_REACHABLE", { name });
-  if (contact === "refuses" || (contact === "not-offered" && isRestricted)) {
+  // A removed declaration is like a collection that is no longer offered, although its closing is signed.
+  const isUndeclared = isUndeclaredByOwner(stored);
+  if (contact === "responds" && !isUndeclared) return new MirrorError("OWNER_REACHABLE", { name });
+  if (contact === "refuses" || (contact !== "silent" && isRestricted)) {
     return refusal("its owner still responds, and no longer admits this archive");
   }
-  return stored?.isRevoked === true ? refusal("its owner has ended this archive's right to hold it") : undefined;
+  return stored?.isRevoked === true && !isUndeclared
+    ? refusal("its owner has ended this archive's right to hold it")
+    : undefined;
 }

@@ -8,6 +8,7 @@ import { IndexMirrors, type IndexMirrorsParts } from "../index-only/index-mirror
 import { type ComparerParts, CopyComparer } from "./copy-comparer.ts";
 import { MirrorError } from "./errors.ts";
 import { mirrorSourceOf } from "./file-plans.ts";
+import type { FirstContacts } from "./first-contacts.ts";
 import { Follower, type FollowerParts } from "./follower.ts";
 import { GuardedFiles } from "./guarded-files.ts";
 import { MirrorEditor, type MirrorEditorParts } from "./mirror-editor.ts";
@@ -46,6 +47,7 @@ export type MirrorsParts = Omit<
 export function createMirrors(given: MirrorsParts): {
   readonly service: Mirrors;
   readonly placed: PlacedMirrors;
+  readonly awaitOwners: FirstContacts["wait"];
   readonly withdrawals: Pick<OwnerWithdrawals, "filesToDelete">;
   readonly comparer: Pick<CopyComparer, "replacedIn">;
   readonly files: MirrorSource;
@@ -116,6 +118,7 @@ export function createMirrors(given: MirrorsParts): {
   return {
     service,
     placed,
+    awaitOwners: follower.firstContacts.wait,
     withdrawals,
     comparer,
     files: { ...mirrorSourceOf(follower.views, services, records), noteChecked },

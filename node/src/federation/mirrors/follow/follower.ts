@@ -1,4 +1,5 @@
 /** The holder's role in the loop of a collection: observes a mirror, plans, applies the plan, and reports the outcome. */
+
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../../contract/coded-error.ts";
 import type { Component } from "../../../platform/lifecycle/component.ts";
@@ -8,6 +9,7 @@ import type { HolderReport } from "../../../protocol/collection-messages.ts";
 import { addHolderEvents, type HolderEvents } from "../loop/collection-events.ts";
 import type { CollectionRole } from "../loop/collection-loop.ts";
 import { MirrorError } from "./errors.ts";
+import { FirstContacts } from "./first-contacts.ts";
 import { type HolderPlan, planMirror } from "./mirror-plan.ts";
 import { MirrorViews, type ViewParts } from "./mirror-views.ts";
 import type { PlacedMirrors } from "./placed-mirrors.ts";
@@ -33,16 +35,19 @@ export class Follower implements Component, CollectionRole {
   readonly name = "mirrors";
   readonly views: MirrorViews;
   readonly watches: RecordWatches;
+  readonly firstContacts: FirstContacts;
   readonly #parts: FollowerParts;
   readonly #outcomes = new Map<string, Outcome>();
   #endRole: (() => Promise<void>) | undefined;
 
   constructor(parts: FollowerParts) {
     this.#parts = parts;
+    this.firstContacts = new FirstContacts(parts.services.settings);
     this.views = new MirrorViews(parts, (name) => this.watches.ofEntry(name));
     this.watches = new RecordWatches(parts, {
       reportOf: (name, hasEntry) => this.#reportOf(name, hasEntry),
       changed: (name) => this.views.refresh([name]),
+      requested: this.firstContacts.note,
     });
   }
 
@@ -55,6 +60,7 @@ export class Follower implements Component, CollectionRole {
     const { loop } = this.#parts;
     const waiting = () => [...this.#outcomes].flatMap(([name, { isWaiting }]) => (isWaiting ? name : []));
     this.views.refresh(this.keys());
+    this.firstContacts.start();
     this.#endRole = loop.register("holder", this);
     addHolderEvents(loop, { ...this.#parts, views: this.views, waiting });
   }

@@ -1,7 +1,7 @@
 /** Derives the state of a mirror, and what to tell its administrator. Pure. */
 
 import { reopeningStep } from "../../../archive/lifecycle/closing-reasons.ts";
-import { mirrorLifecycle, type RecordFacts } from "../../../archive/lifecycle/describe-collection.ts";
+import { type Lifecycle, mirrorLifecycle, type RecordFacts } from "../../../archive/lifecycle/describe-collection.ts";
 import type { MirrorState } from "../../../archive/lifecycle/stored-mirror.ts";
 import type { MirrorStatus } from "../../../contract/reports/mirror-status.ts";
 import { isDeletion, recordRules } from "../../../protocol/collection-record.ts";
@@ -33,6 +33,12 @@ type Condition = Pick<MirrorStatus, "state" | "reason" | "message">;
 /** Also into its trash. Holders that do not get the record of the deletion get its notice. */
 export function isDeletedByOwner(stored: StoredRecord | undefined): boolean {
   return stored !== undefined && isDeletion(stored.revokedBy?.notice ?? stored.record);
+}
+
+export function isUndeclaredByOwner(stored: StoredRecord | undefined): boolean {
+  return (
+    (stored?.revokedBy?.notice ?? stored?.record)?.undeclared === true && stored?.revokedBy?.notice.only === undefined
+  );
 }
 
 function recordFacts(stored: StoredRecord): RecordFacts {
@@ -69,14 +75,8 @@ function conditionOfReadable(facts: MirrorFacts): Condition {
       message: `its new owner hides more than the former one; ${reopeningStep("overtaken", collection)}`,
     };
   }
-  if (lifecycle.is === "deleted") {
-    const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${collection}`;
-    return {
-      state: "Closed",
-      reason: lifecycle.isInOwnersTrash ? "trashed" : "deleted",
-      message: `${peer} has deleted the collection, so this copy may be the last one; ${remedy}`,
-    };
-  }
+  const removal = removalOf(facts, lifecycle);
+  if (removal !== undefined) return removal;
   if (reasons.includes("revoked")) {
     return {
       state: "Refused",
@@ -92,6 +92,25 @@ function conditionOfReadable(facts: MirrorFacts): Condition {
     };
   }
   return reasons[0] === "parted" ? { state: "Closed", reason: "owner-left", message: parted } : connectionOf(facts);
+}
+
+function removalOf({ stored, peer, collection }: MirrorFacts, lifecycle: Lifecycle): Condition | undefined {
+  if (lifecycle.is === "deleted") {
+    const remedy = `if that was a mistake, its administrator can run archive-node collection recover ${collection}`;
+    return {
+      state: "Closed",
+      reason: lifecycle.isInOwnersTrash ? "trashed" : "deleted",
+      message: `${peer} has deleted the collection, so this copy may be the last one; ${remedy}`,
+    };
+  }
+  if (isUndeclaredByOwner(stored)) {
+    return {
+      state: "Closed",
+      reason: "undeclared",
+      message: `${peer} has removed the collection from its configuration; its files are kept and hidden until it is declared again`,
+    };
+  }
+  return undefined;
 }
 
 function connectionOf({ contact, isApplied, getsFiles, stored, peer, collection }: MirrorFacts): Condition {

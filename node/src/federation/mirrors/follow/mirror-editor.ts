@@ -1,4 +1,5 @@
 /** Adds, changes, removes and adopts mirrors for commands, pages and the admin API. See `Mirrors`. */
+
 import { isDeepStrictEqual } from "node:util";
 import { lastRulesEdit } from "../../../archive/collections/last-mirror-rules.ts";
 import { isMirror, type MirrorState, rulesInForce } from "../../../archive/collections/mirror-states.ts";
@@ -19,6 +20,7 @@ import type { CollectionRecord, CollectionRef } from "../../../protocol/collecti
 import type { PeerLinks } from "../../peers/peer-links.ts";
 import { checkUserEntry } from "../../settings/entry-owner.ts";
 import { PeerSettingsError } from "../../settings/errors.ts";
+import { inheritErasures } from "../records/inherit-erasures.ts";
 import { adoptionRefusal, contactAfter, type OwnerContact } from "./adoption.ts";
 import { applyContent, refOf, updateState } from "./apply-record.ts";
 import { follows } from "./binding.ts";
@@ -27,7 +29,6 @@ import type { KeeperParts } from "./mirror-keeper.ts";
 import { KIND_IS_FIXED, offersOf, type ReportParts } from "./mirror-reports.ts";
 import type { Inheritance, Mirrors } from "./mirrors.ts";
 import { filesOf, hasFiles } from "./stored-files.ts";
-import { createWithdrawnCollection } from "./withdrawn-collection.ts";
 
 export interface MirrorEditorParts
   extends ReportParts,
@@ -200,10 +201,9 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
 
   #checkOrphaned(name: string, ref: CollectionRef, contact: OwnerContact): void {
     const { services, records } = this.#parts;
-    const rules = rulesInForce(
-      services.mirrorStates.all.get(name) ?? ref,
-      services.settings.get("mirrors", name)?.value,
-    );
+    const state = services.mirrorStates.all.get(name);
+    const rules =
+      state?.beforeTrash?.rules ?? rulesInForce(state ?? ref, services.settings.get("mirrors", name)?.value);
     const refusal = adoptionRefusal(name, {
       contact,
       stored: records.get(ref),
@@ -239,7 +239,7 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     // Displaced records stay unknown, so that their holders send them again, together with their files.
     const applied = keeper.appliedTo(name);
     const marks = applied === undefined ? [] : records.lineages.editsFor(as, applied.record);
-    await this.#releaseQuarantine(name, as, author);
+    await this.#inheritTakedowns(name, state, as);
     await reopenings.clear(name, follower.lifetime);
     const deletion = as === name ? [] : await this.#deletionOf(name, state, author);
     await services.mirrorStates.save(
@@ -379,14 +379,13 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
     signal.throwIfAborted();
   }
 
-  /** Whoever had the owner's key may have withdrawn these files. The new owner decides about them. */
-  async #releaseQuarantine(name: string, as: string, author: string): Promise<void> {
-    const { services, follower } = this.#parts;
-    if (!(await services.history.keepsAny(name, "quarantine", follower.lifetime))) return;
-    const target = await createWithdrawnCollection(this.#parts, as, author);
-    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime)) {
-      for (const file of page) await services.history.bringBack(file, "quarantine", target);
-    }
+  /** Whoever had the owner's key may have withdrawn files, or asked for erasures. The new owner decides about them. */
+  async #inheritTakedowns(name: string, state: MirrorState, as: string): Promise<void> {
+    const { services, follower, records } = this.#parts;
+    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime))
+      for (const file of page) await services.history.releaseQuarantined(file, as);
+    const feed = await records.feed(refOf(state), follower.lifetime);
+    await inheritErasures(services, as, feed, new Date(state.version ?? 0).toISOString());
   }
 
   #origin(owner: string, collection: string): string {

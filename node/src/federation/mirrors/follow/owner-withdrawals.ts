@@ -18,7 +18,7 @@ import { type FileParts, filesOf, WITHOUT_WAITING } from "./stored-files.ts";
 
 export interface OwnerWithdrawalsParts extends FileParts {
   readonly services: Pick<ArchiveServices, "blobs" | "edits" | "history" | "withdrawnPages" | "mirrorStates">;
-  readonly records: Pick<CollectionRecords, "isUnconfirmed" | "changes">;
+  readonly records: Pick<CollectionRecords, "isUnconfirmed" | "changes" | "feed">;
   readonly indexFiles: Pick<IndexFiles, "withdraw">;
   readonly reopenings: Reopenings;
   readonly comparer: Pick<CopyComparer, "around">;
@@ -208,9 +208,12 @@ export class OwnerWithdrawals {
     isDeleted: boolean,
     signal: AbortSignal,
   ): AsyncGenerator<Pick<BlobInfo, "hash" | "filename" | "size">, void> {
-    const { services, reopenings } = this.#parts;
+    const { services, reopenings, records } = this.#parts;
+    const state = services.mirrorStates.all.get(name);
     for await (const page of services.history.keptFiles(name, "quarantine", signal)) {
-      for (const file of page) if (isDeleted || !(await reopenings.has(name, file.hash))) yield file;
+      const feed = state && (await records.feed({ owner: state.owner, collection: state.collection }, signal));
+      for (const file of page)
+        if (isDeleted || !(feed?.isInReview(file.hash) || (await reopenings.has(name, file.hash)))) yield file;
     }
     if (isDeleted) for await (const page of filesOf(services, name, signal)) yield* page;
   }

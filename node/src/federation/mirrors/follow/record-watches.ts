@@ -21,6 +21,8 @@ interface Holder {
   readonly reportOf: (name: string, hasEntry: boolean) => HolderReport;
   /** Another record may be stored, or other archives respond. */
   readonly changed: (name: string) => void;
+  /** A request to the owner has ended, and its result is applied. */
+  readonly requested: (name: string) => void;
 }
 
 interface Watched {
@@ -86,11 +88,12 @@ export class RecordWatches {
         if (kind === "newOwner" && from === presentId(ref.owner)) await this.#showDisplaced(name, from, signal);
         return client.pull(from, ref, { ...this.#asHolder(name, kind), signal });
       },
-      requested: (isConfirmed, signal) => {
+      requested: async (isConfirmed, signal) => {
         watched.isConfirmed = isConfirmed;
         // A newer record stops the copying until it is applied.
         this.#holder.changed(name);
-        return loop.queue.run(name, signal).catch(() => undefined);
+        await loop.queue.run(name, signal).catch(() => undefined);
+        if (kind !== "newOwner") this.#holder.requested(name);
       },
       changed: () => this.#holder.changed(name),
     });

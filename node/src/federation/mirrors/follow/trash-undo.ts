@@ -9,7 +9,7 @@ import { CLOSED_RULES, type CollectionRules } from "../../../contract/collection
 import { withLayer } from "../../../contract/collections/rule-layers.ts";
 import { isAmong, type PresentId } from "../../../contract/identity/present-id.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
-import { beforeDeletion, type CollectionRecord, isDeletion, recordRules } from "../../../protocol/collection-record.ts";
+import { beforeDeletion, type CollectionRecord, isRemoval, recordRules } from "../../../protocol/collection-record.ts";
 import { isAhead } from "../../../protocol/signed-versions.ts";
 import type { StoredRecord } from "../records/interfaces.ts";
 
@@ -22,10 +22,11 @@ const isInTime = (sinceMs: number, nowMs: number): boolean =>
 export const mayUndoFile = ({ withdrawal }: FileState, nowMs: number): boolean =>
   withdrawal?.cause === "trashed" && withdrawal.by === "owner" && isInTime(Date.parse(withdrawal.at), nowMs);
 
-/** Whether the newest version puts the collection into the trash, and does not also shut this holder out. */
+/** Whether the newest version puts the collection into the trash or removes its declaration, and does not also shut this holder out. */
 export function isInTrash({ record, revokedBy }: StoredRecord): boolean {
-  if (revokedBy === undefined) return record.trashed === true && record.deleted !== true;
-  return revokedBy.notice.trashed === true && revokedBy.notice.only === undefined;
+  if (revokedBy === undefined) return isRemoval(record) && record.deleted !== true;
+  const { trashed, undeclared, only } = revokedBy.notice;
+  return (trashed === true || undeclared === true) && only === undefined;
 }
 
 /** The terms to remember for an undo. @param state - before the rules of `stored` apply */
@@ -38,7 +39,7 @@ export function nextBeforeTrash(
   const { record, revokedBy, isRevoked } = stored;
   const { owner, rules, layers, custodians = [], version: applied } = state;
   const known = state.beforeTrash?.owner === owner ? state.beforeTrash : undefined;
-  if (!isInTrash(stored)) return isRevoked || isDeletion(record) ? undefined : known;
+  if (!isInTrash(stored)) return isRevoked || isRemoval(record) ? undefined : known;
   if (rules === undefined || applied === undefined) return undefined;
   const kept = known ?? { rules, layers, custodians, sinceMs: nowMs, version: applied };
   const stricter = restrictionsIn(record).reduce(withLayer, kept);
@@ -63,7 +64,7 @@ function restrictionsIn(record: CollectionRecord): readonly CollectionRules[] {
 /** The state with which the terms of `stored` are compared: without the closing, if that record undoes it in time. */
 export function afterUndo(state: MirrorState, stored: StoredRecord, nowMs: number): MirrorState {
   const { beforeTrash, layers: _layers, ...rest } = state;
-  if (beforeTrash === undefined || stored.isRevoked || isDeletion(stored.record)) return state;
+  if (beforeTrash === undefined || stored.isRevoked || isRemoval(stored.record)) return state;
   const { rules, layers, custodians, sinceMs, version } = beforeTrash;
   const isFirstReturn = (state.version ?? 0) <= version && version < stored.record.version;
   if (!isFirstReturn || !isInTime(sinceMs, nowMs)) return state;

@@ -25,16 +25,9 @@ export function editOfChange(collection: string, change: CollectionChange): NewE
 
 export function changeOfEdit(
   edit: Edit,
-  erasures: Pick<ErasureStore, "isSkippedInCrawls">,
+  erasures: Pick<ErasureStore, "isSkippedInCrawls" | "isActive">,
 ): CollectionChange | undefined {
-  if (edit.kind === TAGS) {
-    const [tagged] = taggedIn(edit);
-    if (tagged === undefined) return undefined;
-    const { url, file, tags } = tagged;
-    const wellFormed = tags.map((tag) => tag.toWellFormed());
-    if (file !== undefined) return { type: "file-tags", file, tags: wellFormed };
-    return url === undefined ? undefined : { type: "page-tags", url: url.toWellFormed(), tags: wellFormed };
-  }
+  if (edit.kind === TAGS) return changeOfTags(edit);
   const page = pageWithdrawalIn(edit);
   // The files with the pages that a source withholds are withdrawn instead.
   if (page === undefined || page.source !== undefined) return undefined;
@@ -48,5 +41,15 @@ export function changeOfEdit(
     withdrawn: true,
     tell_readers: tellReaders,
     ...(erasures.isSkippedInCrawls({ ...page, collection, id }) && { skip_in_crawls: true }),
+    ...(erasures.isActive({ collection, id }) && { erased: true }),
   };
+}
+
+function changeOfTags(edit: Edit): CollectionChange | undefined {
+  const [tagged] = taggedIn(edit);
+  if (tagged === undefined) return undefined;
+  const { url, file, tags } = tagged;
+  const wellFormed = tags.map((tag) => tag.toWellFormed());
+  if (file !== undefined) return { type: "file-tags", file, tags: wellFormed };
+  return url === undefined ? undefined : { type: "page-tags", url: url.toWellFormed(), tags: wellFormed };
 }

@@ -5,11 +5,13 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { ArchiveServices } from "../../../archive/archive.ts";
-import type { Cause, FileState } from "../../../archive/history/file-state.ts";
+import type { KnownFile } from "../../../archive/history/file-history.ts";
+import type { Cause } from "../../../archive/history/file-state.ts";
 import { CAUSES } from "../../../archive/history/withdrawal-cause.ts";
 import { latestVersions } from "../../../archive/withdrawals/replacements.ts";
 import {
   type CollectionChange,
+  FEED_LIMITS,
   type FeedCause,
   type FeedEntry,
   type FileWithdrawal,
@@ -122,13 +124,38 @@ export class FeedTracker {
     const states = [...(await this.#parts.services.history.states(this.#collection, gone)).values()];
     // A freed copy stays a file of the collection.
     const present = [...held, ...states.flatMap(({ hash, isShown }) => (isShown ? hash : []))];
+    const removals: CollectionChange[] = [];
+    for (const state of states) removals.push(...(await this.#removalOf(feed, state)));
     return [
       ...fileLists(present.filter((file) => !feed.isListed(file))),
       ...present
         .filter((file) => feed.isGone(file) && !this.#withheld.has(file))
         .map((file) => ({ type: "file-withdrawal", file, withdrawn: false }) as const),
-      ...states.flatMap((state) => removalOf(feed, state.hash, state)),
+      ...removals,
     ];
+  }
+
+  async #removalOf(feed: FeedState, state: KnownFile): Promise<readonly CollectionChange[]> {
+    const { history, erasureStore } = this.#parts.services;
+    const { hash: file, withdrawal, hasBytes, cause } = state;
+    const by = withdrawal?.successor;
+    if (by !== undefined)
+      return feed.isWithdrawn(file) || feed.replacements.get(file) === by
+        ? []
+        : [{ type: "file-replacement", file, by }];
+    if ((hasBytes || cause === "quarantined") && (await history.isUnreviewed(state)))
+      return withdrawalOf(feed, file, cause).map((change) => ({ ...change, in_review: true }));
+    const isConfirmed = feed.isInReview(file) && withdrawal?.by === "archive";
+    const [rewrite] = cause === "takedown" ? erasureStore.chainOf(state) : [];
+    const rewritten = rewrite && {
+      ...(rewrite.copy && { copy: rewrite.copy }),
+      records: rewrite.records,
+      pages: rewrite.erasures.slice(0, FEED_LIMITS.files),
+    };
+    return withdrawalOf(feed, file, cause, isConfirmed).map((change) => ({
+      ...change,
+      ...(rewritten && { rewritten }),
+    }));
   }
 
   /** Holders may still show a replaced file, so it is withdrawn together with any longer version. */
@@ -183,19 +210,19 @@ export class FeedTracker {
   }
 }
 
-function removalOf(feed: FeedState, file: string, { withdrawal }: FileState): readonly CollectionChange[] {
-  const by = withdrawal?.successor;
-  if (by === undefined) return withdrawalOf(feed, file, withdrawal?.cause);
-  return feed.isWithdrawn(file) || feed.replacements.get(file) === by ? [] : [{ type: "file-replacement", file, by }];
-}
-
-/** A withdrawal is published again only when its cause becomes stricter, or this archive's own. */
-function withdrawalOf(feed: FeedState, file: string, ownCause: Cause | undefined): readonly FileWithdrawal[] {
+/** A withdrawal is published again only when its cause becomes stricter or this archive's own, or a person has confirmed it. */
+function withdrawalOf(
+  feed: FeedState,
+  file: string,
+  ownCause: Cause | undefined,
+  isConfirmed = false,
+): readonly FileWithdrawal[] {
   const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
   if (cause === undefined) return [];
   if (feed.isWithheldBySource(file)) return [{ type: "file-withdrawal", file, withdrawn: true, cause: "takedown" }];
   const isStricter = published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published);
-  return isStricter ? [{ type: "file-withdrawal", file, withdrawn: true, cause }] : [];
+  if (!isStricter && !isConfirmed) return [];
+  return [{ type: "file-withdrawal", file, withdrawn: true, cause: isStricter ? cause : published }];
 }
 
 function hashesIn(ids: Uint8Array): readonly string[] {

@@ -26,7 +26,7 @@ export interface RecordFacts {
 }
 
 /** Besides rules and withdrawals, these members restrict who gets the content. */
-const MARKED = ["custodians", "holders", "networks", "trashed", "deleted"] as const;
+const MARKED = ["custodians", "holders", "networks", "trashed", "deleted", "undeclared"] as const;
 
 /** @returns `undefined` if the last record stays */
 export function nextRecord(facts: RecordFacts): CollectionRecord | undefined {

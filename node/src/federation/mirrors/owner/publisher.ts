@@ -8,6 +8,7 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { COLLECTION_IMAGE } from "../../../archive/collections/collection-images.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
 import { PAGE_ERASURE } from "../../../archive/erasure/erasure-store.ts";
+import type { Lifecycle } from "../../../archive/lifecycle/describe-collection.ts";
 import { handoverEdit } from "../../../archive/lifecycle/stored-handovers.ts";
 import { hasOwnPages, WITHDRAWN_PAGE } from "../../../archive/withdrawals/withdrawn-pages.ts";
 import { messageOf } from "../../../contract/coded-error.ts";
@@ -52,7 +53,8 @@ import {
   type RecordContent,
   recordContent,
   relayedEntry,
-  trashedContent,
+  removedContent,
+  undeclaredEntry,
   wireHandovers,
 } from "./record-content.ts";
 import { type WatchedPeers, watchedPeers } from "./watched-peers.ts";
@@ -108,6 +110,10 @@ interface Comparison {
 /** Changes within this time share a version. */
 const PAUSE_MS = 400;
 const MERGE_BLOCKS = 256;
+const REMOVALS: Partial<Record<Lifecycle["is"], "trashed" | "undeclared">> = {
+  trashed: "trashed",
+  absent: "undeclared",
+};
 
 export class Publisher implements Component {
   readonly name = "collection records";
@@ -334,8 +340,8 @@ export class Publisher implements Component {
     const last = store.own(name);
     if (collectionList.isErased(name)) return last && this.#deletionOf(last);
     // In the trash it is only closed, because some mirrors have consented in advance to a deletion.
-    const isTrashed = collectionList.isTrashed(name);
-    const before = last && !isTrashed ? beforeDeletion(last) : last;
+    const removal = REMOVALS[collectionList.lifecycleOf(name).is];
+    const before = last && removal === undefined ? beforeDeletion(last) : last;
     const entry = this.#entryOf(name, last);
     if (entry === undefined || collectionList.isInDoubt(name) || this.#awaitsNewOwner(name)) return undefined;
     const mirrors = before?.mirrors ?? [];
@@ -357,14 +363,16 @@ export class Publisher implements Component {
       mirrors: mirror === undefined ? mirrors : [...mirrors, { ...mirror, addresses }],
     };
     const owners = wireHandovers(collectionList.handovers.of(name));
-    return { ...recordContent(state, peers), ...owners, ...(isTrashed && trashedContent(last)) };
+    return { ...recordContent(state, peers), ...owners, ...(removal && removedContent(removal, last)) };
   }
 
   #entryOf(name: string, last: CollectionRecord | undefined): CollectionConfig | undefined {
     const { collectionList } = this.#parts.services;
     const entry = collectionList.withTrashed().find((one) => one.name === name);
-    if (entry?.mirror === undefined) return entry;
-    return last && collectionList.handovers.of(name).offer?.signed && relayedEntry(entry, last);
+    const isSignedOver = collectionList.handovers.of(name).offer?.signed !== undefined;
+    if (entry === undefined) return last === undefined || isSignedOver ? undefined : undeclaredEntry(last);
+    if (entry.mirror === undefined) return entry;
+    return last !== undefined && isSignedOver ? relayedEntry(entry, last) : undefined;
   }
 
   /** Signing a deletion again, as after a change of keys, would replace a later, lost record that has undone it. */

@@ -1,7 +1,7 @@
 /** What the record of one of this archive's collections says, apart from its version and its feed. Pure. */
 import type { HandoverState } from "../../../archive/lifecycle/stored-handovers.ts";
 import type { SettingsView } from "../../../archive/settings/settings.ts";
-import { CLOSED_RULES, isRestricted, rulesOf } from "../../../contract/collections/collection-rules.ts";
+import { CLOSED_RULES, isRestricted, rulesOf, stricterRules } from "../../../contract/collections/collection-rules.ts";
 import type { CollectionDescription } from "../../../contract/collections/collection-settings.ts";
 import { MAX_HOLDERS } from "../../../contract/collections/custody.ts";
 import { placedMembers } from "../../../contract/collections/placement.ts";
@@ -11,11 +11,13 @@ import type { CollectionConfig } from "../../../contract/settings/collections.ts
 import { copyCountsOf, type PolicySetting } from "../../../contract/settings/policies.ts";
 import type { SiteSetting } from "../../../contract/settings/sites.ts";
 import {
+  beforeDeletion,
   type CollectionRecord,
   formerOf,
   type KnownMirror,
   needsCustody,
   recordCustody,
+  recordRules,
   wireRules,
 } from "../../../protocol/collection-record.ts";
 import { ASFP_LIMITS } from "../../../protocol/limits.ts";
@@ -183,8 +185,18 @@ export function deletedContent(before: CollectionRecord): RecordContent {
   return { description, custodians, mirrors: kept, ...closed, ...(former && { former }) };
 }
 
-/** What is added for a collection in the trash. */
-export function trashedContent(before: CollectionRecord | undefined): Pick<RecordContent, "trashed" | "former"> {
+/** What is added for a collection in the trash, or without a declaration. */
+export function removedContent(
+  how: "trashed" | "undeclared",
+  before: CollectionRecord | undefined,
+): Pick<RecordContent, "trashed" | "undeclared" | "former"> {
   const former = before && formerOf(before);
-  return { trashed: true, ...(former && { former }) };
+  return { [how]: true, ...(former && { former }) };
+}
+
+/** Without a declaration, only the last record tells who holds the collection, and what it excludes. */
+export function undeclaredEntry(last: CollectionRecord): CollectionConfig {
+  const former = beforeDeletion(last);
+  const rules = stricterRules(recordRules(former) ?? CLOSED_RULES, CLOSED_RULES);
+  return relayedEntry({ name: last.collection, ...rules }, former);
 }

@@ -116,6 +116,11 @@ export class FeedState {
     return found?.change.type === "file-withdrawal" && found.change.cause === WITHHELD_BY_SOURCE;
   }
 
+  isInReview(file: string): boolean {
+    const found = this.#latestOf(file);
+    return found?.change.type === "file-withdrawal" && found.change.in_review === true;
+  }
+
   /** Whether the latest change of the file is in one of the first blocks. */
   isChangedWithin(file: string, blocks: number): boolean {
     const found = this.#latestOf(file);

@@ -65,7 +65,7 @@ export interface CollectionRecords {
   /** Whether the withdrawal of a file is in the `unconfirmed` part of the stored record. */
   readonly isUnconfirmed: (ref: CollectionRef, file: string, signal: AbortSignal) => Promise<boolean>;
   /** Of the stored record. The object may advance to later ones. */
-  readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<Pick<FeedState, "replacements" | "fileSum">>;
+  readonly feed: (ref: CollectionRef, signal: AbortSignal) => Promise<FeedState>;
   /** The feed of a record whose blocks are stored, such as a displaced one. @throws {RecordError} */
   readonly readFeed: (ref: CollectionRef, record: CollectionRecord, signal: AbortSignal) => Promise<FeedState>;
   /** The image of the stored record, accepted by `checkImage`. */

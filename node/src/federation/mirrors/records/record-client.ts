@@ -14,7 +14,7 @@ import {
   type CollectionRecord,
   type CollectionRef,
   closesCopyOf,
-  isDeletion,
+  isRemoval,
   type SignedNotice,
 } from "../../../protocol/collection-record.ts";
 import { knows, marksText } from "../../../protocol/record-lineage.ts";
@@ -223,7 +223,7 @@ function isNewer(statement: Pick<CollectionRecord, "owner" | "version" | "excerp
 
 /** A return from the trash needs no consent, so it counts only from the owner, which may have lost the move instead of undoing it. */
 function relaysUndo(peer: string, record: CollectionRecord, held: HeldRecord | undefined): boolean {
-  return peer !== record.owner && record.owner === held?.record.owner && isInTrash(held) && !isDeletion(record);
+  return peer !== record.owner && record.owner === held?.record.owner && isInTrash(held) && !isRemoval(record);
 }
 
 function compared(held: HeldRecord | undefined, version: number, found: { local: string; cursor: Cursor }): Pulled {

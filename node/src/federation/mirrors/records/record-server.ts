@@ -20,7 +20,7 @@ import {
   admittedBy,
   type CollectionRecord,
   type CollectionRef,
-  isDeletion,
+  isRemoval,
   knownHolders,
   needsCustody,
   recordRules,
@@ -204,7 +204,7 @@ export class RecordServer {
    */
   #closureForPlainPeer(caller: PeerCaller, query: RecordQuery, { held, isAdmitted }: Served): SignedNotice | undefined {
     const { record } = held;
-    if (!caller.isPlain || !isOwn(held) || !isAdmitted || isDeletion(record)) return undefined;
+    if (!caller.isPlain || !isOwn(held) || !isAdmitted || isRemoval(record)) return undefined;
     const mayBeClosed = query.closed !== undefined || (query.follows === undefined && caller.isTrusted);
     const lacksTakedowns = mayBeClosed && (query.after ?? 0) < rulesVersionOf(record);
     return lacksTakedowns ? undefined : this.#parts.closureFor(record, caller.nodeId);
@@ -327,7 +327,7 @@ export class RecordServer {
     const { deleted, custodians } = held.record;
     const local = held.ref.collection;
     if (deleted === true) return { held, local, isAdmitted: caller.isTrusted && this.#isAmong(caller, custodians) };
-    if (services.collectionList.isTrashed(local)) {
+    if (this.#isRemoved(held)) {
       const isHolder = this.#isAmong(caller, [...custodians, ...(held.record.enforcers ?? [])]);
       return { held, local, isAdmitted: caller.isTrusted && isHolder && !this.#isShutOut(caller, held, local) };
     }
@@ -337,6 +337,11 @@ export class RecordServer {
     const wasHolder = isHandedOver && caller.isTrusted && this.#isAmong(caller, knownHolders(held.record));
     const isAdmitted = (wasHolder || access.isMirrorable(caller, local)) && !this.#isShutOut(caller, held, local);
     return exists ? { held, local, isAdmitted } : undefined;
+  }
+
+  #isRemoved({ ref, record }: HeldRecord): boolean {
+    const { is } = this.#parts.services.collectionList.lifecycleOf(ref.collection);
+    return is === "trashed" || (is === "absent" && record.undeclared === true);
   }
 
   #servedMirror(caller: PeerCaller, held: HeldRecord): Served | undefined {

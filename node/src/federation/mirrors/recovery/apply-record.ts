@@ -2,9 +2,12 @@
  * Makes a record that a mirror has returned the state of this archive's collection. The version of a record is a time,
  * so what users have changed here since then stays. Restrictions of both sides apply. Applying it twice is harmless.
  */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Edit, NewEdit } from "../../../archive/edits/edits.ts";
+import { hideFile } from "../../../archive/history/hide-file.ts";
 import { mergePages } from "../../../archive/history/merge-pages.ts";
 import { editOf } from "../../../archive/settings/user-entries.ts";
 import { noteVersions } from "../../../archive/withdrawals/known-versions.ts";
@@ -24,17 +27,24 @@ import { siteEntryKey } from "../../../contract/settings/sites.ts";
 import { causeOf, type FileWithdrawal } from "../../../protocol/collection-feed.ts";
 import { type CollectionRecord, ownerCustody, recordDescription } from "../../../protocol/collection-record.ts";
 import { recordSiteNotes } from "../../../protocol/record-sites.ts";
-import { WITHOUT_WAITING } from "../follow/stored-files.ts";
-import { createWithdrawnCollection, type WithdrawnParts } from "../follow/withdrawn-collection.ts";
 import { editOfChange } from "../owner/change-edits.ts";
 import type { FeedState } from "../records/feed-state.ts";
+import { inheritErasures } from "../records/inherit-erasures.ts";
 import { fileChanges, mergedFiles } from "./feed-files.ts";
 
-export interface ApplyParts extends WithdrawnParts {
+export interface ApplyParts {
   readonly services: Pick<
     ArchiveServices,
-    "edits" | "settings" | "collectionList" | "history" | "intake" | "policyCopies" | "withdrawals"
+    | "edits"
+    | "settings"
+    | "collectionList"
+    | "history"
+    | "policyCopies"
+    | "withdrawals"
+    | "erasureStore"
+    | "withdrawnPages"
   >;
+  readonly changes: Pick<AuditLogService, "record">;
   readonly current: PresentId;
 }
 
@@ -105,7 +115,7 @@ async function writeReturned({ services }: ApplyParts, returned: readonly NewEdi
     await services.edits.writeReturned(returned.slice(at, at + PAGE).map((edit) => ({ ...edit, editedAt })));
 }
 
-/** Only hides. The record may be signed with a stolen key, so files that are still here are moved, and the trash is kept. */
+/** Only hides, because the record may be signed with a stolen key. */
 export async function applyWithdrawals(
   parts: ApplyParts,
   collection: string,
@@ -120,16 +130,12 @@ export async function applyWithdrawals(
   const changes = fileChanges(feed, true).filter(({ file }) => !(withheld.has(file) && feed.isWithheldBySource(file)));
   const all = await withVersions(parts, collection, feed, changes);
   const { withdrawn } = await mergedFiles(services, collection, all, signal);
-  let movedTo: string | undefined;
-  for (const { hash, cause, isHeld } of withdrawn) {
+  for (const { hash, cause } of withdrawn) {
     signal.throwIfAborted();
-    if (isHeld) {
-      movedTo ??= await createWithdrawnCollection(parts, collection, "");
-      await services.intake.addStored({ hash, from: collection, to: movedTo });
-    }
-    const keepIn = isHeld ? undefined : "trash";
-    await services.withdrawals.withdraw(collection, hash, WITHOUT_WAITING, { ...FROM_RECORD, cause, keepIn });
+    const isErased = cause !== "trashed" && !feed.isInReview(hash);
+    await hideFile(services, { collection, hash }, { by: FROM_RECORD.by, isDateUnknown: true, cause, isErased });
   }
+  await inheritErasures(services, collection, feed, editedAt);
 }
 
 function newPages({ services }: ApplyParts, collection: string, feed: FeedState): readonly NewEdit[] {

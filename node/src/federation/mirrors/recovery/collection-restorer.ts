@@ -462,12 +462,14 @@ export class CollectionRestorer {
   }
 
   #rulesOf(record: CollectionRecord): CollectionRules {
-    const { collection, networks = [], custodians } = record;
+    const { collection, networks = [], custodians } = record.undeclared === true ? beforeDeletion(record) : record;
     const { services, isTrusted, current } = this.#parts;
     // The rules of a deletion only close the mirrors, and lack the exclusions that applied until then.
-    const signed = recordRules(record.deleted === true ? beforeDeletion(record) : record);
+    const signed = recordRules(record.trashed === true ? record : beforeDeletion(record));
+    const isClosed =
+      record.deleted === true || (record.undeclared === true && !services.collectionList.isDeclared(collection));
     if (signed === undefined) throw refused("its record has a rule that this version does not know; upgrade the node");
-    const rules: CollectionRules = { ...signed, networks, ...(record.deleted === true && { access: "Private" }) };
+    const rules: CollectionRules = { ...signed, networks, ...(isClosed && { access: "Private" }) };
     const entry = services.settings.get("collections", collection)?.value;
     if (entry?.mirror !== undefined) throw refused("a mirror of another collection has its name; remove that mirror");
     if (entry === undefined || !services.collectionList.isDeclared(collection)) return rules;

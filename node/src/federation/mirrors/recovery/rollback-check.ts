@@ -73,7 +73,8 @@ export class RollbackCheck implements Component {
       const { marks } = services.collectionList.overrides;
       const held = records.filter((record) => knownHolders(record).length > 0);
       const holders = new Map(held.map((record) => [record.collection, knownHolders(record)]));
-      if (cause === "restore") await marks.awaitAfterRestore([...holders.keys()]);
+      const absent = records.flatMap(({ collection }) => (this.#isAbsent(collection) ? collection : []));
+      if (cause === "restore") await marks.awaitAfterRestore([...new Set([...holders.keys(), ...absent])]);
       else await marks.awaitAfterPromotion(holders, wasServing && assignment?.isFailover === true);
       if (records.length > 0) await services.edits.write(...records.map((record) => unconfirmedEdit(record)));
     }
@@ -91,10 +92,19 @@ export class RollbackCheck implements Component {
     return this.#parts.store.allOwn().flatMap(({ ref }) => (this.isWaiting(ref.collection) ? ref.collection : []));
   }
 
-  /** An erased collection keeps its mark, and waits when it is recovered. */
+  /**
+   * An erased collection keeps its mark, and waits when it is recovered. So does one that was restored before its declaration,
+   * whose absence must not be signed.
+   */
   isWaiting(collection: string): boolean {
     const { collectionList } = this.#parts.services;
-    return collectionList.overrides.marks.rollbackOf(collection) !== undefined && !collectionList.isErased(collection);
+    const cause = collectionList.overrides.marks.rollbackOf(collection);
+    if (cause === undefined || collectionList.isErased(collection)) return false;
+    return cause !== "restore" || !this.#isAbsent(collection);
+  }
+
+  #isAbsent(collection: string): boolean {
+    return this.#parts.services.collectionList.lifecycleOf(collection).is === "absent";
   }
 
   /** Holders have nothing under a new identity. After a restore without the key, only an adoption brings their record. */

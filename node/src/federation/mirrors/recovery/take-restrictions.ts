@@ -28,7 +28,10 @@ export async function takeRestrictions(
   // A former owner's reading rooms say nothing about this archive's.
   const networks = (isOwn ? beforeDeletion(record) : own).networks ?? [];
   const custody = { ...ownerCustody(beforeDeletion(record)), ...(own.group !== undefined && { group: own.group }) };
-  const stricter = tightened(own, { ...rulesIn(record), networks, ...custody }, current);
+  // A declaration that has returned ends the closing that its removal caused.
+  const ruling =
+    isOwn && record.undeclared === true && services.collectionList.isDeclared(name) ? beforeDeletion(record) : record;
+  const stricter = tightened(own, { ...rulesIn(ruling), networks, ...custody }, current);
   if (stricter !== undefined) await restrict(services, { name, ...stricter });
   await applyWithdrawals(parts, name, feed, new Date(record.version).toISOString(), signal);
 }

@@ -1285,6 +1285,9 @@ export interface Texts {
       readonly closed: (holder: string) => string;
       readonly tooOld: string;
       readonly askForUpgrade: string;
+      readonly uncopied: (files: number) => string;
+      readonly onlyCustodians: string;
+      readonly nameCustodian: string;
       readonly askForRoom: string;
       readonly columns: readonly [string, string, string, string];
       readonly hint: (days: number) => string;
@@ -1995,6 +1998,11 @@ export interface Texts {
       readonly follows: string;
       readonly label: string;
     };
+    readonly confirm: {
+      readonly happened: (address: string) => string;
+      readonly follows: (files: string) => string;
+      readonly label: string;
+    };
     readonly extend: {
       readonly happened: (address: string) => string;
       readonly follows: (files: string) => string;
@@ -2022,6 +2030,8 @@ export interface Texts {
       readonly text: () => string;
       readonly trash: (name: string) => string;
       readonly unconfirmed: (name: string) => string;
+      readonly "other-history": (name: string) => string;
+      readonly "spare-volume": (name: string) => string;
       readonly unread: (count: string) => string;
       readonly unattributed: (name: string) => string;
       readonly "shorter-version": (name: string) => string;
@@ -2771,6 +2781,7 @@ export interface Texts {
       readonly Removed: (owner: Part, title: Part) => Html;
       readonly trashed: (owner: Part, title: Part) => Html;
       readonly deleted: (owner: Part, title: Part) => Html;
+      readonly undeclared: (owner: Part, title: Part) => Html;
       readonly "owner-left": (owner: Part, title: Part) => Html;
       readonly "new-owner": (owner: Part, title: Part) => Html;
       readonly revoked: (owner: Part, title: Part) => Html;
@@ -2787,6 +2798,7 @@ export interface Texts {
       readonly Removed: string;
       readonly trashed: string;
       readonly deleted: string;
+      readonly undeclared: string;
       readonly "owner-left": string;
       readonly "new-owner": string;
       readonly revoked: string;

@@ -45,7 +45,7 @@ export const erasureProblems: ProblemSource<Needs> = ({ erasures }, { language }
 };
 
 export const erasureDecisions: DecisionSource<Needs> = ({ erasures }, { language, nameOf }) => {
-  const { recover, skip, extend } = ERASURE_TEXTS[language];
+  const { recover, skip } = ERASURE_TEXTS[language];
   const stalled = erasures.list().filter(({ isStalled }) => isStalled);
   const decisions: Decision[] = [];
   for (const [name, missing] of missingCopiesOf({ erasures })) {
@@ -72,28 +72,25 @@ export const erasureDecisions: DecisionSource<Needs> = ({ erasures }, { language
       choices: [{ name: "skip", label: skip.label, operation: "erasure-skip-holders", input, isDestructive: true }],
     });
   }
-  for (const { collection, address, from, to, reason, obstacles } of stalled) {
-    const files = obstacles.filter(({ kind }) => kind === "unconfirmed").map(({ subject, hash }) => subject ?? hash);
-    if (files.length === 0) continue;
-    const named = [...files.slice(0, MAX_NAMED), ...(files.length > MAX_NAMED ? ["…"] : [])].join(", ");
-    const input = { collection, address, ...(from && { from }), ...(to && { to }), reason };
-    decisions.push({
-      kind: "erasure-attached",
-      subject: address,
-      path: pathOf(collection),
-      happened: extend.happened(address),
-      follows: extend.follows(named),
-      choices: [
-        {
-          name: "erase",
-          label: extend.label,
-          operation: "erase-page",
-          input,
-          question: "erasePage",
-          isDestructive: true,
-        },
-      ],
-    });
-  }
-  return decisions;
+  return [...decisions, ...stalled.flatMap((erasure) => confirmationOf(erasure, language) ?? [])];
 };
+
+/** For an erasure that goes on when it is requested again. */
+function confirmationOf(erasure: ErasureStatus, language: Language): Decision | undefined {
+  const { collection, address, from, to, reason, obstacles } = erasure;
+  const waiting = obstacles.filter(({ kind }) => kind === "unconfirmed" || kind === "other-history");
+  if (waiting.length === 0) return undefined;
+  const isInherited = waiting.some(({ kind }) => kind === "other-history");
+  const { happened, follows, label } = ERASURE_TEXTS[language][isInherited ? "confirm" : "extend"];
+  const files = waiting.map(({ subject, hash }) => subject ?? hash);
+  const named = [...files.slice(0, MAX_NAMED), ...(files.length > MAX_NAMED ? ["…"] : [])].join(", ");
+  const input = { collection, address, ...(from && { from }), ...(to && { to }), reason };
+  return {
+    kind: isInherited ? "erasure-inherited" : "erasure-attached",
+    subject: address,
+    path: pathOf(collection),
+    happened: happened(address),
+    follows: follows(named),
+    choices: [{ name: "erase", label, operation: "erase-page", input, question: "erasePage", isDestructive: true }],
+  };
+}

@@ -7,8 +7,7 @@ import type { CopyQuery } from "../../../../archive/erasure/file-steps.ts";
 import { isNameUnknown, type ReplicaSource } from "../../../../archive/replica/primary-recovery.ts";
 import type { BackupSource } from "../../../../archive/trash-and-expiry/backup-source.ts";
 import type { BackupsOnDemand } from "../../../../buckets/backup/backups.ts";
-import type { FileCopies } from "../../../../contract/reports/copy-map.ts";
-import type { CopyMapService } from "../../../../federation/copy-map/copy-map-service.ts";
+import { type CopyMapService, listersOf } from "../../../../federation/copy-map/copy-map-service.ts";
 import type { Holders } from "../../../../federation/mirrors/owner/holders.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
@@ -42,9 +41,6 @@ const REPLICA_MS = 10_000;
  * be waited for. Holders need this time to announce a file that they have just copied.
  */
 const LISTED_MS = 10_000;
-
-export const listersOf = (file: FileCopies | undefined): readonly string[] =>
-  file === undefined ? [] : [...file.verifiedBy, ...file.claimedBy];
 
 export class CopyWaits {
   readonly #parts: WaitParts;

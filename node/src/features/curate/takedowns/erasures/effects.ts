@@ -5,12 +5,12 @@ import type { CatalogBlob } from "../../../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
 import { hasLongerVersion } from "../../../../archive/erasure/file-steps.ts";
 import { erasedCaptures } from "../../../../archive/erasure/page-scope.ts";
+import { listersOf } from "../../../../federation/copy-map/copy-map-service.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import type { Previewed } from "../../../../operations/operation.ts";
 import { atHolders, combined, erasedNote, ofWithdrawnFile } from "../content-effects.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { listersOf } from "./copy-waits.ts";
 import { obstacleText } from "./obstacle-items.ts";
 
 export type PageIn = AddressInTime & { readonly collection: string };

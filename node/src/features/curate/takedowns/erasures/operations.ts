@@ -11,7 +11,7 @@ import { OperationError } from "../../../../operations/errors.ts";
 import { adminOf, type Call, operationsWith } from "../../../../operations/operation.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
+import { checkPageStored, WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
 import { requestSender, withReach } from "../reach.ts";
 import { pageErasureEffects } from "./effects.ts";
 import { sameContentNotes, stillStoredIn } from "./remaining-copies.ts";
@@ -48,6 +48,7 @@ export const ERASURE_OPERATIONS = {
     }),
     output: ErasureStatusSchema,
     ...adminOf("collection"),
+    allowsUnknown: "stored",
     // The time limit is long, because the operation first searches all files that the takedown index does not cover yet.
     timeoutMs: 5 * 60_000,
     run: async (needs, { loseRevisits, skipHolders: skipsHolders = false, ...input }, call) => {
@@ -79,6 +80,7 @@ export const ERASURE_OPERATIONS = {
     preview: async (needs, input, call) => {
       const { collection } = input;
       const page = checkedPage(needs, input);
+      await checkPageStored(needs, collection, page, call.signal);
       if (input.askPeers === true) requestSender(needs, call);
       const { notes = [], ...effects } = await pageErasureEffects(needs, collection, page, call.signal);
       const stillIn = await stillStoredIn(needs, collection, page, call);

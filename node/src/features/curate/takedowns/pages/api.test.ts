@@ -47,6 +47,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       variantsOf: async () => [],
       relatedTo: unasked,
       filesEverWith: unasked,
+      filesWithHidden: unasked,
       previewLoss: unasked,
       previewGain: unasked,
       restrictedOf: unasked,

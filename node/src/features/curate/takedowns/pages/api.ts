@@ -46,7 +46,10 @@ export const withdrawalPreviewApiRoutes: Routes<OnAnyMember<Needs>> = async (app
 };
 
 export const pageWithdrawalApiRoutes = onPrimary<Needs>(async (app, options) => {
-  const withdraw = tokenRoute(MANAGING, { ...described("withdraw-page"), querystring: AskPeers, body: Body });
+  const withdraw = tokenRoute(
+    { ...MANAGING, in: "any-collection" },
+    { ...described("withdraw-page"), querystring: AskPeers, body: Body },
+  );
   app.post(WITHDRAWN_PAGES_API, { ...withdraw, preValidation: checkBody }, (request) => {
     const { params, query, body } = request;
     const { skipInCrawls, partOf } = body;

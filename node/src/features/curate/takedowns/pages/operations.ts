@@ -21,6 +21,7 @@ import { LOST_REVISITS, lostRevisits } from "../lost-revisits.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import {
   ASK_PEERS,
+  checkStored,
   collectionsFor,
   otherManaged,
   PEERS_ASKED,
@@ -167,6 +168,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       }),
     }),
     ...adminOf("collection"),
+    allowsUnknown: "stored",
     whenStopped: "withdrawals",
     run: async (needs, { collection, askPeers, tellReaders = true, ...withdrawal }, call) => {
       const { withdrawnPages } = needs;
@@ -174,6 +176,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       needs.collectionList.checkOwn(collection);
       const peers = askPeers === true ? requestSender(needs, call) : undefined;
       checkAddress(withdrawal, call);
+      await checkPageStored(needs, collection, withdrawal, signal);
       const page = await withdrawnPages.withdraw(collection, { ...withdrawal, tellReaders }, author);
       // Recorded here, because the page is hidden even if one of the next steps fails.
       const subject = `${subjectOf(page)}: ${page.reason}${peers === undefined ? "" : PEERS_ASKED}`;
@@ -195,6 +198,7 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
       needs.collectionList.checkOwn(collection);
       if (askPeers === true) requestSender(needs, call);
       checkAddress(page, call);
+      await checkPageStored(needs, collection, page, call.signal);
       const stillIn = await needs.withdrawnPages.stillShownIn(
         collection,
         page,
@@ -243,6 +247,18 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     http: { route: `DELETE ${WITHDRAWN_PAGES_API}/:id`, params, status: 204 },
   }),
 };
+
+export const checkPageStored = (
+  needs: PageWithdrawalNeeds,
+  collection: string,
+  page: AddressInTime,
+  signal: AbortSignal,
+) =>
+  checkStored(
+    needs,
+    collection,
+    async () => (await needs.withdrawnPages.covered(collection, page, signal)).captures > 0,
+  );
 
 /** The commands of earlier releases may send an invalid date, which then hides all that it can have meant. */
 function checkAddress(page: AddressInTime, { isLocal }: Call): void {

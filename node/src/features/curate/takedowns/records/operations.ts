@@ -16,7 +16,7 @@ import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import { ERASURE_OPERATIONS } from "../erasures/operations.ts";
 import type { FeatureNeeds } from "../needs.ts";
-import { collectionsFor } from "../reach.ts";
+import { checkStored, collectionsFor } from "../reach.ts";
 
 const operation = operationsWith<FeatureNeeds>();
 
@@ -38,9 +38,11 @@ export const TAKEDOWN_RECORD_OPERATIONS = {
     input: Type.Object({ collection: CollectionName, id: TakedownId }),
     output: TakedownRecordSchema,
     ...adminOf("collection"),
+    allowsUnknown: "stored",
     timeoutMs: 2 * 60_000,
     run: async (needs, named, call) => {
       const found = await (isFileId(named.id) ? ofFile(needs, named, call) : ofPages(needs, named, call));
+      await checkStored(needs, named.collection, async () => found.length > 0);
       if (found.length === 0) throw new OperationError("WITHDRAWAL_UNKNOWN", { collection: named.collection });
       const items = found.map(({ item }) => item);
       const byCollection = [...Map.groupBy(items, ({ collection }) => collection)];
