@@ -3,7 +3,7 @@
  *
  * @module-tag full
  */
-import { ALL } from "./combinations.ts";
+import { ALL, MOVED } from "./combinations.ts";
 import { testCombinations } from "./scenario.ts";
 
-testCombinations(ALL);
+testCombinations([...ALL, ...MOVED]);

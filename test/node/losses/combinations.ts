@@ -3,8 +3,11 @@
 const VALUES = {
   /** It is made after the last backups and snapshots. `trash` is that of the whole collection. */
   restriction: ["page", "file", "erasure", "exclusion", "private", "trash"],
-  /** An owner that is rebuilt or adopted has lost its backups too. */
-  owner: ["intact", "failed over", "snapshot", "restored", "rebuilt", "adopted"],
+  /**
+   * An owner that is rebuilt or adopted has lost its backups too. `old snapshot`: a further backup was made after the
+   * restriction. `rehearsed`: a restored copy with the same key makes the restriction, and the owner loses nothing.
+   */
+  owner: ["intact", "failed over", "snapshot", "old snapshot", "rehearsed", "restored", "rebuilt", "adopted"],
   /** `away`: it is down while the restriction is made, and loses nothing. */
   holder: ["intact", "away", "snapshot", "newest backup", "older backup"],
   /** A second holder loses nothing, and gets the restriction only if the first is away. It returns with the owner. */
@@ -18,7 +21,17 @@ export type Combination = { readonly [K in keyof typeof VALUES]: (typeof VALUES)
   readonly isRelayed?: true;
   /** Then the owner is lost again before the informed holder reaches it. `from` is the source of the rebuild, or the adopter. */
   readonly again?: { readonly owner: "rebuilt" | "adopted"; readonly from: "holder" | "second" };
+  /** What the staff then do with the content. */
+  readonly move?: Move;
 };
+
+/** The restrictions that must follow each move. The rules of a collection stay with it, or come from its declaration. */
+const FOLLOWING = {
+  file: ["page", "erasure"],
+  site: ["page", "erasure", "exclusion"],
+  declaration: ["page", "file", "erasure"],
+} as const;
+export type Move = keyof typeof FOLLOWING;
 
 export const isOwnerLost = ({ owner }: Combination): boolean => owner === "rebuilt" || owner === "adopted";
 
@@ -47,20 +60,36 @@ export const LOST_AGAIN: readonly Combination[] = RELAYED.filter(({ restriction 
     ),
 );
 
+const movesWith = (chosen: <T>(restrictions: readonly T[], turn: number) => readonly T[]): readonly Combination[] =>
+  (Object.keys(FOLLOWING) as Move[]).flatMap((move) =>
+    // An adopter has no declaration.
+    VALUES.owner
+      .filter((owner) => move !== "declaration" || owner !== "adopted")
+      .flatMap((owner, turn) =>
+        chosen(FOLLOWING[move], turn).map(
+          (restriction) => ({ restriction, owner, holder: "intact", holders: 1, first: "holder", move }) as const,
+        ),
+      ),
+  );
+
+export const MOVED = movesWith((restrictions) => restrictions);
+/** Each move after each loss of the owner, and with each of its restrictions. */
+export const MOVED_PAIRS = movesWith((all, turn) => all.filter((_one, at) => at === turn % all.length));
+
 /** Without characters that have a meaning in `-t`. */
-export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed, again }: Combination): string =>
-  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}${again ? `, then ${again.owner} with ${again.from}` : ""}`;
+export const nameOf = ({ restriction, owner, holder, holders, first, isRelayed, again, move }: Combination): string =>
+  `${restriction}, owner ${owner}, holder ${holder}, ${holders === 1 ? "one holder" : "two holders"}, ${first} first${isRelayed ? ", relayed" : ""}${again ? `, then ${again.owner} with ${again.from}` : ""}${move ? `, move of the ${move}` : ""}`;
 
 /** @throws {Error} a name is not that of a combination */
 export function named(...names: readonly string[]): readonly Combination[] {
   return names.map((name) => {
-    const found = ALL.find((one) => nameOf(one) === name);
+    const found = [...ALL, ...MOVED].find((one) => nameOf(one) === name);
     if (found === undefined) throw new Error(`there is no combination "${name}"`);
     return found;
   });
 }
 
-export function pairsIn({ again: _again, ...combination }: Combination): readonly string[] {
+export function pairsIn({ again: _again, move: _move, ...combination }: Combination): readonly string[] {
   const values = Object.entries(combination).map((entry) => entry.join(" "));
   return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one}, ${other}`));
 }

@@ -1,4 +1,4 @@
-/** The content of the collection, and what a reader without a login gets of it. */
+/** The content of the collection, and what a visitor and each role get of it. */
 import { getFrom } from "../../testkit/clients/get-from-node.ts";
 import { sampleFile } from "../../testkit/clients/uploads.ts";
 import type { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
@@ -20,8 +20,8 @@ export const pathsToPage = (collection: string): readonly string[] => [
 ];
 
 /** A redirect to the time of a capture counts, and an empty list does not. */
-export async function isServed({ node }: MirrorArchive, path: string): Promise<boolean> {
-  const { status, body } = await getFrom(node, path);
+export async function isServed({ node }: MirrorArchive, path: string, token?: string): Promise<boolean> {
+  const { status, body } = await getFrom(node, path, token === undefined ? {} : { authorization: `Bearer ${token}` });
   if (path === SEARCH) return body.includes(PAGE);
   return status === 200 ? body !== "" : status < 400;
 }
@@ -29,5 +29,24 @@ export async function isServed({ node }: MirrorArchive, path: string): Promise<b
 export async function servedPaths(archive: MirrorArchive, collection: string): Promise<readonly string[]> {
   const served: string[] = [];
   for (const path of pathsToPage(collection)) if (await isServed(archive, path)) served.push(path);
+  return served;
+}
+
+let tokens = 0;
+
+/** In all collections that a role can list. @param downloaders - the roles that may download the whole file */
+export async function servedToRoles(
+  archive: MirrorArchive,
+  downloaders: readonly string[],
+): Promise<readonly string[]> {
+  const served: string[] = [];
+  for (const role of ["reader", "contributor", "administrator"] as const) {
+    const token = await archive.place.ask("token-create", { name: `${role} ${++tokens}`, role, days: 1 });
+    const { body } = await getFrom(archive.node, "/api/v1/collections", { authorization: `Bearer ${token}` });
+    const { collections } = JSON.parse(body) as { readonly collections: readonly { readonly name: string }[] };
+    for (const path of new Set(collections.flatMap(({ name }) => pathsToPage(name))))
+      if (!(downloaders.includes(role) && path.endsWith("/content")) && (await isServed(archive, path, token)))
+        served.push(`${role}: ${path}`);
+  }
   return served;
 }

@@ -16,5 +16,8 @@ testCombinations(
     "erasure, owner restored, holder away, one holder, holder first",
     "private, owner failed over, holder intact, one holder, owner first",
     "trash, owner snapshot, holder newest backup, one holder, owner first",
+    "page, owner old snapshot, holder away, one holder, owner first",
+    "file, owner rehearsed, holder away, one holder, owner first",
+    "erasure, owner rebuilt, holder intact, one holder, holder first, move of the declaration",
   ),
 );

@@ -10,8 +10,9 @@ import type { MirrorArchive } from "../../testkit/federation/mirror-archives.ts"
 import { world } from "../../testkit/simulation/world.ts";
 import { untilStored } from "../mirrors/recovery-steps.ts";
 import { type Combination, isOwnerLost, nameOf } from "./combinations.ts";
-import { isServed, KEPT_PAGE, servedPaths } from "./readers.ts";
-import { COLLECTION, Stage } from "./stage.ts";
+import { MOVES } from "./moves.ts";
+import { isServed, KEPT, KEPT_PAGE, PAGE, RESTRICTED, servedPaths, servedToRoles } from "./readers.ts";
+import { BETWEEN, COLLECTION, Stage } from "./stage.ts";
 
 const MEANWHILE = sampleFile({ name: "meanwhile", pages: 2 });
 const NEXT = sampleFile({ name: "next", pages: 1 });
@@ -19,12 +20,13 @@ const NEXT = sampleFile({ name: "next", pages: 1 });
 /** Declares one test for each combination. An exempt one may show the content, but must still become usable. */
 export function testCombinations(combinations: readonly Combination[]): void {
   const cleanUp = new AsyncDisposableStack();
-  const stages = new Map<number, Stage>();
+  const stages = new Map<string, Stage>();
   afterAll(() => cleanUp.disposeAsync());
   for (const combination of combinations) {
     test(nameOf(combination), { timeout: 900_000 }, async () => {
-      const stage = stages.get(combination.holders) ?? (await Stage.create(cleanUp, combination.holders));
-      stages.set(combination.holders, stage);
+      const key = `${combination.holders} ${combination.move === "declaration"}`;
+      const stage = stages.get(key) ?? (await Stage.create(cleanUp, combination));
+      stages.set(key, stage);
       try {
         await stage.prepare(combination);
         await new Scenario(stage, combination).run();
@@ -54,16 +56,67 @@ class Scenario {
   }
 
   async run(): Promise<void> {
-    const { restriction } = this.#combination;
+    const { restriction, move, again } = this.#combination;
+    const stored = await this.#storedFiles();
     await this.#comeBack();
     await world.pass("10s");
     await this.#expectHidden("once all are in contact");
-    if (restriction === "trash" && this.#witnesses.length > 0) return this.#expectUsableAfterTrash();
+    const expectBytes = async () => {
+      if (again === undefined) expect(await this.#storedFiles(), "the bytes").toEqual(expect.arrayContaining(stored));
+    };
+    await expectBytes();
+    if (restriction === "trash" && this.#witnesses.length > 0) {
+      await this.#expectHiddenFromRoles();
+      return this.#expectUsableAfterTrash();
+    }
     await this.#expectUsable();
     if (restriction !== "private")
       for (const at of this.#running)
         await at.until("the other pages", () => isServed(at, `/${this.#stage.nameAt(at)}/2030id_/${KEPT_PAGE}`));
     await this.#expectHidden("after the next upload");
+    if (move !== undefined) {
+      const placeOf = (at: MirrorArchive) => ({ at, collection: this.#stage.nameAt(at) });
+      await MOVES[move](
+        placeOf(this.#owner),
+        this.#running.filter((at) => at !== this.#owner).map(placeOf),
+        this.#stage,
+      );
+      await this.#expectHidden("after the move");
+    }
+    if (restriction !== "private") await this.#expectHiddenFromRoles();
+    await expectBytes();
+    if (restriction === "erasure" && this.#witnesses.length > 0) await this.#expectErasure();
+  }
+
+  /** No person of these archives asks for a deletion after the loss, so this list may only grow. */
+  async #storedFiles(): Promise<string[]> {
+    const { owner, holder, second } = this.#stage;
+    const stored: string[] = [];
+    for (const [role, archive] of Object.entries({ owner, holder, second }))
+      for (const file of [RESTRICTED, KEPT, BETWEEN])
+        if (await archive?.stores(file)) stored.push(`${role}: ${file.word}`);
+    return stored;
+  }
+
+  /** The owner still knows it as an erasure, which is unfinished for as long as it stores the page. */
+  async #expectErasure(): Promise<void> {
+    const erasures = await this.#owner.place.ask("erasure-list", { collection: this.#stage.nameAt(this.#owner) });
+    const state = erasures.find(({ address }) => address === PAGE)?.state;
+    const allowed = [
+      "working",
+      "waiting",
+      "incomplete",
+      ...((await this.#owner.stores(RESTRICTED)) ? [] : ["complete"]),
+    ];
+    expect(allowed, "the erasure").toContain(state);
+  }
+
+  async #expectHiddenFromRoles(): Promise<void> {
+    if (this.#witnesses.length === 0) return;
+    const byRules = ["exclusion", "trash"].includes(this.#combination.restriction);
+    const downloaders = byRules ? ["contributor", "administrator"] : ["administrator"];
+    for (const archive of this.#running)
+      expect(await servedToRoles(archive, archive === this.#owner ? downloaders : [])).toEqual([]);
   }
 
   /** With the one step that the manual gives for a lost owner. No other loss needs a step. */

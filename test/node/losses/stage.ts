@@ -21,7 +21,7 @@ import { Volume } from "./volume.ts";
 
 export const COLLECTION = "town";
 /** It arrives between the two backups, so the older one lacks a part of the collection's feed. */
-const BETWEEN = sampleFile({ name: "eve", pages: 1 });
+export const BETWEEN = sampleFile({ name: "eve", pages: 1 });
 
 const BEFORE = "before";
 const takedown = { collection: COLLECTION, address: PAGE, reason: "court order" };
@@ -51,7 +51,7 @@ export class Stage {
   }
 
   /** Leaves all archives stopped. */
-  static async create(cleanUp: AsyncDisposableStack, holders: Combination["holders"]): Promise<Stage> {
+  static async create(cleanUp: AsyncDisposableStack, { holders, move }: Combination): Promise<Stage> {
     const { path } = cleanUp.use(await tempDir("losses"));
     const started = await MirrorArchive.startApart(cleanUp, ["owner", "holder", "second"].slice(0, 1 + holders));
     const members: Member[] = [];
@@ -62,16 +62,16 @@ export class Stage {
         url: archive.node.url,
       });
     const stage = new Stage(members as [Member, Member]);
-    await stage.#fill();
+    await stage.#fill(move === "declaration");
     return stage;
   }
 
-  async #fill(): Promise<void> {
+  async #fill(isDeclared: boolean): Promise<void> {
     const { owner } = this;
     const holders = this.#members.slice(1).map(({ archive }) => archive);
     for (const member of this.#members) await member.archive.restart(() => configure(member));
     await formGroup([owner, ...holders]);
-    await this.setRules(owner, { access: "Public" });
+    await (isDeclared ? this.declare() : this.setRules(owner, { access: "Public" }));
     await owner.upload(COLLECTION, RESTRICTED, KEPT);
     for (const holder of holders) await untilStored(holder, RESTRICTED).then(() => untilStored(holder, KEPT));
     for (const member of this.#members) {
@@ -93,6 +93,10 @@ export class Stage {
     return archive === this.owner ? COLLECTION : this.copy;
   }
 
+  declare(): Promise<void> {
+    return this.owner.declare({ name: COLLECTION, group: GROUP, copies: { minCopies: this.#members.length } });
+  }
+
   /** Replaces all rules, and has the group keep a copy at every member. */
   async setRules(at: MirrorArchive, rules: { access: "Public" | "Private"; exclude?: string[] }): Promise<void> {
     const copies = { minCopies: this.#members.length };
@@ -106,9 +110,11 @@ export class Stage {
 
   /** Gives the stopped archives the volumes, backups and configurations that the restriction and their losses leave. */
   async prepare(combination: Combination): Promise<void> {
-    const after = `${combination.restriction}-${combination.holder === "away" ? "away" : "present"}`;
+    const { restriction, owner, holder } = combination;
+    const course = owner === "old snapshot" || owner === "rehearsed" ? owner : "plain";
+    const after = `${restriction}-${holder === "away" ? "away" : "present"}-${course}`;
     if (!this.#saved.has(after)) await this.#restrict(combination, after);
-    const losses = [combination.owner, combination.holder, "intact"] as const;
+    const losses = [owner, holder, "intact"] as const;
     for (const [at, member] of this.#members.entries()) await lose(member, losses[at] ?? "intact", after);
   }
 
@@ -122,7 +128,12 @@ export class Stage {
   }
 
   async #restrict(combination: Combination, state: string): Promise<void> {
-    for (const member of this.#members) await lose(member, "intact", BEFORE);
+    for (const member of this.#members)
+      await lose(
+        member,
+        member.archive === this.owner && combination.owner === "rehearsed" ? "restored" : "intact",
+        BEFORE,
+      );
     const informed = this.informedIn(combination);
     await Promise.all(informed.map((archive) => archive.start()));
     for (const holder of informed.slice(1)) await holder.untilMirror(this.copy, { state: "Following" });
@@ -130,6 +141,7 @@ export class Stage {
     for (const holder of informed.slice(1)) await holder.untilShown(this.copy, PAGE, false);
     // The manual promises that backups have a restriction "within seconds".
     await world.pass("5s");
+    if (combination.owner === "old snapshot") await this.owner.place.command("backup");
     await this.#save(state);
   }
 
@@ -175,8 +187,12 @@ async function lose(member: Member, loss: Combination["owner" | "holder"], state
   switch (loss) {
     case "intact":
     case "away":
+      await volume.loadInPlace(state);
+      return configure(member);
     case "snapshot":
-      await volume.loadInPlace(loss === "snapshot" ? BEFORE : state);
+    case "old snapshot":
+    case "rehearsed":
+      await volume.loadInPlace(BEFORE);
       return configure(member);
     case "failed over":
       await volume.loadCopy(BEFORE);
