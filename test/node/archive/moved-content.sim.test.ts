@@ -70,6 +70,7 @@ test("a site's withdrawn, erased and excluded pages are hidden at its new addres
   const shown = await Promise.all(pages.map((page) => archive.shows(collection, `${site.url}/${page}`)));
   expect(pages.filter((_page, at) => shown[at])).toEqual(["annual", "lifted"]);
   expect([site.asked.includes("/ann"), site.asked.includes("/bob")]).toEqual([true, false]);
+  expect(await archive.place.ask("erasure-list", { collection })).toHaveLength(2);
 });
 
 test("the erasure of a site with a query reaches its pages whatever their other parameters are called", async () => {

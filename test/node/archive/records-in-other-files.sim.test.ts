@@ -121,6 +121,20 @@ test("the owner and a holder hide such records, and the holder verifies the copi
   for (const word of [KEPT, REVISIT]) expect(scan(word, holder)).not.toEqual([]);
 });
 
+test("a holder confirms a withdrawal only when they are hidden", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  for (const file of [meta, pages]) await owner.api.upload(file, collection);
+  await holder.addMirror(collection, owner);
+  await untilListed(holder, ALL);
+  await holder.untilShown(collection, ANN);
+  const { version } = await holder.mirror(collection);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await holder.until("the withdrawal", async () => (await holder.mirror(collection)).version !== version);
+  expect(await listed(holder)).toBe(WITHOUT_ANN);
+});
+
 test("a withdrawal hides them in a later file and after a rebuild, until it is lifted", async () => {
   await using stack = new AsyncDisposableStack();
   const owner = await start(stack, pages);

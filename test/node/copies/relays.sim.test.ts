@@ -159,7 +159,7 @@ test("a holder that returns from a snapshot keeps a file that it has only withdr
   await restore();
   await world.pass("60s");
   expect(await shown(B, pages.target, pages.sibling, pages.other)).toEqual([false, true, true]);
-  expect(await B.collections()).not.toContain(`${collection}-withdrawn`);
+  expect(await B.place.ask("trash-list", {})).toEqual([]);
 
   const restoreAgain = await B.snapshot();
   await B.place.ask("withdraw", { collection, hash: files.target.sha256, trash: true });

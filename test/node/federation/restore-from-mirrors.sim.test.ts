@@ -153,8 +153,7 @@ test("an owner that is restored from an older state takes the newer one from its
   await until("the later file to come back", () => stores(owner, later));
   expect(await entryAt(owner)).toMatchObject({ embargoSeconds: 4 * 86_400 });
   expect((await user.get("/collection?name=papers")).text).toContain('value="Later papers"');
-  const collections = await owner.ask("collection-list", {});
-  expect(collections.find(({ key }) => key === "papers-withdrawn")?.value).toMatchObject({ access: "Private" });
+  expect(await owner.ask("trash-list", {})).toMatchObject([{ hash: disputed.sha256, isUnreviewed: true }]);
   expect(await stores(owner, disputed)).toBe(true);
   await using archive = new NodeArchive(owner.node);
   expect((await archive.upload(disputed.bytes, "papers")).json).toMatchObject({ code: "withdrawn-before" });

@@ -141,10 +141,12 @@ test("a holder that was away brings the files and takedowns that the adopter has
 
   await museum.start();
   await confirm(museum, town.id, city);
-  await museum.untilMirror(local, { peer: city.id, state: "Following", files: 2, pending: [{ kind: "deletions" }] });
+  await museum.untilMirror(local, { peer: city.id, state: "Following", files: 2, pending: [] });
   const urls = [late.urls[0], first, gone.urls[0]];
   expect(await Promise.all(urls.map((url) => city.shows(local, url)))).toEqual([true, false, false]);
   expect(await city.stores(gone)).toBe(true);
+  await city.place.ask("trash-erase-file", { collection: local, hash: gone.sha256 });
+  await museum.untilPending(local, { kind: "deletions" });
 
   // Unlike a restore without the key, a change of the key needs no adoption.
   await city.restart(() => city.place.command("identity", "rotate"));

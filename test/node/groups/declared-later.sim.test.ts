@@ -41,6 +41,7 @@ test("a holder that has consented to everything keeps its files while the entry 
   await owner.declare({ ...news, publicName: "town" });
   await owner.upload("news", second);
   await until("the next file", () => holder.stores(second));
+  await holder.consent(local, await holder.untilPending(local, { kind: "opening" }));
   await holder.untilMirror(local, { state: "Following", collection: "news", files: 2, pending: [] });
 }, 300_000);
 

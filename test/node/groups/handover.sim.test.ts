@@ -95,7 +95,10 @@ test("a collection goes to another member with its restrictions, and back", asyn
   await holder.untilShown(local, shown);
   expect((await holder.place.ask("mirror-list", {})).map(({ status }) => status.name)).toEqual([local]);
   await holder.consent(local, change);
-  await holder.untilMirror(local, { peer: second.id, state: "Following", files: 2, pending: [{ kind: "deletions" }] });
+  await holder.untilMirror(local, { peer: second.id, state: "Following", files: 2, pending: [] });
+  const [{ hash = "" } = {}] = await second.place.ask("trash-list", {});
+  await second.place.ask("trash-erase-file", { collection: "news", hash });
+  await holder.untilPending(local, { kind: "deletions" });
   expect(await holder.shows(local, withdrawn)).toBe(false);
   await untilCopies(second, "news", 3);
 

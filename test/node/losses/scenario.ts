@@ -100,6 +100,7 @@ class Scenario {
 
   /** The owner still knows it as an erasure, which is unfinished for as long as it stores the page. */
   async #expectErasure(): Promise<void> {
+    await world.pass("1m");
     const erasures = await this.#owner.place.ask("erasure-list", { collection: this.#stage.nameAt(this.#owner) });
     const state = erasures.find(({ address }) => address === PAGE)?.state;
     const allowed = [

@@ -287,7 +287,9 @@ test("without the owner, record and files come from another holder, and the coll
   expect(await pageText(holder, "/orphan/")).toContain("Last words");
   expect(await pageText(holder, "/tags?collection=orphan")).toContain("heritage");
   expect(await pageText(holder, "/changes")).toContain("Orphaned collection adopted");
-  expect(await holder.api.hashes("orphan-withdrawn")).toEqual([withdrawn.sha256]);
+  expect(await holder.place.ask("trash-list", {})).toMatchObject([
+    { collection: "orphan", hash: withdrawn.sha256, isUnreviewed: true },
+  ]);
 
   // The feed of the new owner lacks this withdrawal, and has no reversal of it.
   expect((await holder.api.send("DELETE", withdrawal)).status).toBe(204);

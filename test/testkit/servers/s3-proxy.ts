@@ -12,15 +12,17 @@ export interface S3Proxy extends AsyncDisposable {
   readonly held: readonly string[];
   /**
    * `hang`: no response at all. `mute`: the same, but the service has carried it out. `late`: the same, but the service carries
-   * it out at `deliver`, even if its sender is gone. `reject`: 503 `SlowDown`.
+   * it out at `deliver`, even if its sender is gone. `reject`: 503 `SlowDown`. `deny`: 403, as Google and Azure refuse the
+   * deletion of a locked object.
    */
-  fault: (request: string) => "hang" | "mute" | "late" | "reject" | undefined;
+  fault: (request: string) => "hang" | "mute" | "late" | "reject" | "deny" | undefined;
   deliver(): Promise<void>;
   /** Ends the faults, and cuts the held requests so that their senders retry. */
   release(): void;
 }
 
 const SLOW_DOWN = "<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>";
+const LOCKED = "<Error><Code>RetentionPolicyNotMet</Code><Message>The object is retained.</Message></Error>";
 
 export async function s3Proxy(service: string): Promise<S3Proxy> {
   const requests: string[] = [];
@@ -37,7 +39,7 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
       held.push(line);
       hanging.add(response);
     };
-    if (fault === "hang" || fault === "reject") request.resume();
+    if (["hang", "reject", "deny"].includes(fault ?? "")) request.resume();
     if (fault === "hang") hold();
     else if (fault === "late") {
       const keep = (body: Buffer): void => {
@@ -47,6 +49,7 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
       };
       buffer(request).then(keep, () => response.destroy());
     } else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
+    else if (fault === "deny") response.writeHead(403, { "content-type": "application/xml" }).end(LOCKED);
     else {
       const passed = send({ hostname, port, method, path, headers }, (answer) => {
         if (fault === "mute") answer.resume().on("end", hold);

@@ -106,6 +106,7 @@ export const EDIT_STATES: readonly EditState[] = [
     liveRestore: "restrictions",
     fromOtherHistory: (other, own) => {
       if (own && membersOf(own)["isEnded"] !== true) return own;
+      if (membersOf(other)["isEnded"] === true) return other;
       return other && { ...membersOf(other), skipsHolders: false, needsConfirmation: true };
     },
     contents: "[erasures of pages](erasure.md)",
@@ -114,6 +115,7 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "rewritten-file",
     merge: latestPresenceWins,
     liveRestore: "content",
+    fromOtherHistory: (other, own) => own ?? (other && { ...membersOf(other), isReported: true }),
     contents: "the copies that these erasures have made of files",
   }),
   defineState({

@@ -51,7 +51,11 @@ export function mergeReturned(
   presentId: PresentId = sameId,
 ): Edit | undefined {
   if (stored === undefined) return returned;
-  if (returned.value === null && editStateOf(returned.kind)?.merge.ignoresRemoval === true) return undefined;
+  const state = editStateOf(returned.kind);
+  if (returned.value === null && state?.merge.ignoresRemoval === true) return undefined;
+  // A backup has brought the value before, as another history's. Now it proves to be the archive's own.
+  const reported = state?.fromOtherHistory?.(returned.value, undefined);
+  if (isDeepStrictEqual(reported, stored.value) && !isDeepStrictEqual(reported, returned.value)) return returned;
   const merged = isLater(returned, stored)
     ? withRestrictionsOf(returned, stored, presentId)
     : withRestrictionsOf(stored, returned, presentId);

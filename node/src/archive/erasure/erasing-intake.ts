@@ -26,7 +26,7 @@ export class ErasingIntake {
   ): Promise<{ readonly created: boolean }> {
     const { erasureStore, pageFiles } = this.#services;
     const { collection, filename } = options;
-    const active = erasureStore.confirmedIn(collection);
+    const active = erasureStore.activeIn(collection);
     if (active.length === 0) return intake.take(file, options);
     const store = async (erasures: readonly string[], { records, copy }: Rewritten, path: string) => {
       const rewrite = { collection, hash: file.hash, ...(filename && { filename }), records, erasures: [...erasures] };

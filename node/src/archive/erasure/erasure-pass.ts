@@ -93,6 +93,7 @@ export class ErasurePass {
     const findings = await this.#work(active, signal);
     // Last, because a file with the page may have been deleted during this pass.
     const after = await this.#parts.leftInObjectStore(signal);
+    await this.#addOtherVolumes(findings, active);
     const unseen = [after, before].find((kind) => kind === "unmerged" || kind === "unknown-files");
     for (const one of active) {
       if (findings.has(erasureKey(one))) {
@@ -105,7 +106,6 @@ export class ErasurePass {
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
       else if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
     }
-    await this.#addOtherVolumes(findings, active);
     return findings;
   }
 
@@ -294,10 +294,12 @@ export class ErasurePass {
 
   async #settle(signal: AbortSignal): Promise<Findings> {
     const { erasureStore, collectionList, trials } = this.#parts.services;
+    const isOwn = (name: string) =>
+      collectionList.own().some((one) => one.name === name) || isChangeable(this.#parts, name);
     const findings: Findings = new Map();
     for (const rewrite of erasureStore.allRewrites().filter((one) => !this.#finished.has(one))) {
       const collection = trials.parentOf(rewrite.collection);
-      if (!collectionList.own().some(({ name }) => name === collection)) continue;
+      if (!isOwn(collection)) continue;
       const failed = (err: unknown) => this.#failed(rewrite, err, signal);
       const waits = await takeDownUnstored(this.#parts, rewrite, signal).catch((err) => [failed(err)]);
       const left = await settleRewrite(this.#parts, rewrite, signal).catch(failed);
@@ -347,10 +349,10 @@ export class ErasurePass {
     const { collectionList } = this.#parts.services;
     if (collectionList.all().some(({ name, mirror }) => name === collection && mirror !== undefined)) return "mirror";
     if (!hasBytes) return "freed";
+    if (erasure.needsConfirmation && collection === erasure.collection) return "other-history";
     if (!isHeld || collectionList.lifecycleOf(collection).is === "trashed") return "trash";
     if (collection !== erasure.collection) return "other-collection";
     if (!isChangeable(this.#parts, collection)) return "closed";
-    if (erasure.needsConfirmation) return "other-history";
     return unconfirmed.includes(erasure) ? "unconfirmed" : undefined;
   }
 

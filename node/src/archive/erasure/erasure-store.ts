@@ -8,7 +8,7 @@ import { Sha256Hex } from "../../contract/cryptography/sha256.ts";
 import { PageWithdrawalSchema } from "../../model/takedowns/page-withdrawal.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
-import type { CachedEdits, Edit, EditService } from "../edits/edits.ts";
+import type { CachedEdits, EditService } from "../edits/edits.ts";
 import type { FileName } from "../history/file-state.ts";
 import { WITHDRAWN_PAGE, type WithdrawnPage } from "../withdrawals/withdrawn-pages.ts";
 
@@ -61,7 +61,7 @@ const RewriteSchema = Type.Object({
    * its rewritten copy was moved into the trash.
    */
   isUndone: Type.Optional(Type.Boolean()),
-  /** Known only from a signed record, whose key may be stolen. So its copy never replaces a file here. */
+  /** Known only from another history, which may be a thief's. So its copy never replaces a file here. */
   isReported: Type.Optional(Type.Boolean()),
 });
 export type Rewrite = Static<typeof RewriteSchema>;
@@ -71,10 +71,6 @@ const [isErasure, isRewrite] = [lazyValidator(ErasureSchema), lazyValidator(Rewr
 export type ErasureName = Pick<Erasure, "collection" | "id">;
 export const erasureKey = ({ collection, id }: ErasureName): string => `${collection}/${id}`;
 export const fileKey = ({ collection, hash }: FileName): string => `${collection}/${hash}`;
-
-/** By `fileKey` of their originals. */
-export const rewritesIn = (edits: readonly Edit[]): ReadonlyMap<string, Rewrite> =>
-  new Map(edits.flatMap(({ kind, key, value }) => (kind === REWRITTEN_FILE && isRewrite(value) ? [[key, value]] : [])));
 
 export class ErasureStore {
   readonly #edits: Pick<EditService, "write">;
@@ -118,12 +114,11 @@ export class ErasureStore {
     return erasure !== undefined && !erasure.isEnded && !!this.#withdrawals.get(key);
   };
 
-  /** The erasures that may change the files of a collection. */
-  confirmedIn(collection: string): readonly Erasure[] {
-    return this.all().filter((one) => one.collection === collection && this.isActive(one) && !one.needsConfirmation);
+  activeIn(collection: string): readonly Erasure[] {
+    return this.all().filter((one) => one.collection === collection && this.isActive(one));
   }
 
-  /** Takes over the erasure of a withdrawn page from another history. One that is in force here stays as it is. */
+  /** Takes over the erasure of a withdrawn page from another history or place. One that is in force here stays as it is. */
   async inherit({ collection, id, address, from, to, reason, withdrawnAt: requestedAt }: WithdrawnPage): Promise<void> {
     using _turn = await this.#turns.acquire();
     if (this.isActive({ collection, id })) return;

@@ -1,4 +1,5 @@
 /** Runs the erasures of pages in the background, and reports their status. Runs only on the primary. */
+
 import { messageOf } from "../../contract/coded-error.ts";
 import { ERASURE_WAITS, type ErasureObstacle, type ErasureStatus } from "../../model/takedowns/page-erasure.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
@@ -6,6 +7,7 @@ import { Scheduler } from "../../platform/scheduling/scheduler.ts";
 import { ErasurePass, type Findings, type PassParts } from "./erasure-pass.ts";
 import { type Erasure, type ErasureName, type ErasureStore, erasureKey } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
+import { returnOriginals } from "./file-steps.ts";
 
 interface ErasureParts extends PassParts {
   /** Resolves when the next file is stored or withdrawn. */
@@ -102,6 +104,7 @@ export class Erasures implements Component {
       ...new Set([...earlier, ...obstacles.filter((one) => one.kind === kind).flatMap(({ hash }) => hash ?? [])]),
     ];
     const [reviewed, confirmed] = [named("unattributed", before?.reviewed), named("unconfirmed", before?.confirmed)];
+    if (before?.needsConfirmation) await returnOriginals(this.#parts, before);
     await this.#store.request({
       ...erasure,
       ...(reviewed.length > 0 && { reviewed }),

@@ -61,10 +61,12 @@ const isWanted = ({ services }: CopyParts, { collection, erasures }: Rewrite): b
 
 /**
  * Whether an erasure may rewrite files of the collection. It may not in a mirror, in the trash, or while the collection is
- * closed.
+ * closed. It may in one whose declaration was removed.
  */
-export const isChangeable = ({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean =>
-  collectionList.own().some((one) => one.name === name) && collectionList.lifecycleOf(name).is === "open";
+export function isChangeable({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean {
+  const { is } = collectionList.lifecycleOf(name);
+  return is === "absent" || (is === "open" && collectionList.own().some((one) => one.name === name));
+}
 
 /**
  * Finds the rewritten copy, without the erased pages, that is to replace a file. If that copy was rewritten again for a further
@@ -133,6 +135,18 @@ export async function addCopy(
     await intake.take({ ...copy, path }, { collection, filename, origin, receivedAt, again, isExempt: true });
   };
   await pageFiles.rewrite(file, erasures, store, signal);
+}
+
+/**
+ * Takes the files that another history has rewritten for an erasure out of their review in the trash, so that this archive
+ * makes its own copies. That shows nothing, because all their erased pages are withdrawn.
+ */
+export async function returnOriginals(parts: StepParts, { collection, id }: Erasure): Promise<void> {
+  const { erasureStore, history } = parts.services;
+  for (const one of erasureStore.rewrites()) {
+    if (one.collection !== collection || !one.erasures.includes(id) || !isWanted(parts, one)) continue;
+    if (await history.isUnreviewed(one)) await history.bringBack({ collection, hash: one.hash }, "trash");
+  }
 }
 
 /** It has no `receivedAt` if it was rewritten on arrival, and never stored. */

@@ -71,6 +71,16 @@ export async function rewriteFile(
   if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
   const omitted = new Set([...(await recordsOfPages(source, pages)), ...known.map(placeKey)]);
   if (omitted.size === 0) throw failure("it lacks the captures that the index lists");
+  return writeWithout(source, omitted, path, hasVersions);
+}
+
+/** Writes and verifies a copy without the records of these `placeKey`s. See `rewriteFile`. */
+export async function writeWithout(
+  source: ByteSource,
+  omitted: ReadonlySet<string>,
+  path: string,
+  hasVersions = false,
+): Promise<Rewritten> {
   const before = await survey(source, omitted);
   if (before.records.length === omitted.size) return { records: omitted.size };
 

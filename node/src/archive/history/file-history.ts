@@ -182,11 +182,11 @@ export class FileHistory {
   }
 
   /** Moves a file from a mirror's quarantine into the trash of the collection that the mirror becomes, for review. */
-  async releaseQuarantined(file: FileName, collection: string): Promise<void> {
+  async releaseQuarantined(file: FileName, collection: string, isErased: boolean): Promise<void> {
     const { ingest, edits, write } = this.#parts;
     const { hash } = file;
     using _turn = await this.#locks.acquire(hash);
-    await edits.write(reviewEdit({ collection, hash }, (await this.state(file)).cause !== "trashed"));
+    await edits.write(reviewEdit({ collection, hash }, isErased));
     await write(async () => {
       const [from, to] = [storedName(file.collection, "quarantine"), storedName(collection, "trash")];
       if (await ingest.addStored({ hash, from, to, receivedAt: now() })) await this.#discard(file, "quarantine");

@@ -37,6 +37,9 @@ type TrashParts = MissedParts & {
   readonly write: <T>(change: () => Promise<T>) => Promise<T>;
 };
 
+/** `isAbsent`: it was freed, or a restore lacks it. Its holders keep it until a person decides. */
+type Reviewed = FileName & { readonly filename?: string | undefined; readonly isAbsent?: true };
+
 interface Restoring {
   /** Gets what stays hidden in a restored collection, for the audit log. */
   readonly record: (change: ChangeDetails) => Promise<void>;
@@ -80,14 +83,17 @@ export class Trash {
   }
 
   /** The first files with a `reviewEdit`. Those that the source of a copy has marked are decided on together. */
-  async toReview(signal: AbortSignal): Promise<readonly CatalogBlob[]> {
-    const files: CatalogBlob[] = [];
+  async toReview(signal: AbortSignal): Promise<readonly Reviewed[]> {
+    const files: Reviewed[] = [];
     let after: string | undefined;
     do {
       const marks = await this.#parts.edits.list({ kind: TRASH_REVIEW, after, limit: PAGE }, signal);
       for (const { key, collection = "" } of marks.filter(({ author }) => author === "")) {
-        const file = await this.file({ collection, hash: key.slice(collection.length + 1) });
+        const name = { collection, hash: key.slice(collection.length + 1) };
+        const file = await this.file(name);
         if (file !== undefined) files.push({ ...file, collection: this.#parts.trials.parentOf(collection) });
+        else if ((await this.#parts.history.state(name)).hiddenBy === "quarantined")
+          files.push({ ...name, isAbsent: true });
       }
       after = marks[PAGE - 1]?.key;
     } while (after !== undefined && files.length < PAGE);

@@ -15,7 +15,7 @@ interface FileParts {
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
   readonly intake: Pick<IngestService, "take" | "addStored"> & { readonly room: Pick<Room, "quotaOf" | "bytesOf"> };
   readonly history: FileHistory;
-  readonly erasureStore: Pick<ErasureStore, "confirmedIn" | "rewrites" | "saveRewrite">;
+  readonly erasureStore: Pick<ErasureStore, "activeIn" | "rewrites" | "saveRewrite">;
   readonly pageFiles: Pick<PageFiles, "read" | "rewrite">;
 }
 
@@ -109,7 +109,7 @@ export class TrialFiles {
   /** No holder has the originals, so they go at once. @throws {ErasureError} */
   async erasePages({ id, collection }: Trial, signal: AbortSignal): Promise<void> {
     const { erasureStore, pageFiles, intake } = this.#parts;
-    const active = erasureStore.confirmedIn(collection);
+    const active = erasureStore.activeIn(collection).filter(({ needsConfirmation }) => !needsConfirmation);
     if (active.length === 0) return;
     for (const file of await this.held(id, signal)) {
       const { hash, size, filename, origin } = file;

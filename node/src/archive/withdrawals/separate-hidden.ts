@@ -2,10 +2,9 @@
  * Divides a new file into one with the records of hidden pages, and one with all others. Only custodians get a file with a
  * hidden page, so one such page would keep a whole crawl from the other holders. Runs in a thread that parses files.
  */
-import { writeFile } from "node:fs/promises";
 import { placeKey } from "../captures/record-place.ts";
-import { recordsIn, recordsOf } from "../erasure/rewrite-file.ts";
-import { type MarkedRecord, openFileSource, withoutRecords } from "../warc/index.ts";
+import { recordsIn, recordsOf, writeWithout } from "../erasure/rewrite-file.ts";
+import { openFileSource } from "../warc/index.ts";
 import type { HiddenCaptures } from "./hidden-captures.ts";
 
 export interface Separation {
@@ -21,16 +20,15 @@ export async function separateHidden({ path, ranges, shown, hidden }: Separation
   await using source = await openFileSource(path);
   const hiddenKeys = await recordsIn(source, ranges);
   if (hiddenKeys.size === 0) return false;
-  const records: MarkedRecord[] = [];
+  const shownKeys = new Set<string>();
   let hasShown = false;
   for await (const { place, type } of recordsOf(source)) {
-    const isOmitted = hiddenKeys.has(placeKey(place));
-    hasShown ||= !isOmitted && type !== "warcinfo";
-    records.push({ offset: place.offset, skip: place.skip, isOmitted });
+    if (hiddenKeys.has(placeKey(place))) continue;
+    shownKeys.add(placeKey(place));
+    hasShown ||= type !== "warcinfo";
   }
   if (!hasShown) return false;
-  await writeFile(shown, withoutRecords(source, records, false));
-  const others = records.map((record) => ({ ...record, isOmitted: !record.isOmitted }));
-  await writeFile(hidden, withoutRecords(source, others, false));
+  await writeWithout(source, hiddenKeys, shown);
+  await writeWithout(source, shownKeys, hidden);
   return true;
 }

@@ -4,16 +4,9 @@ import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { RESTRICTING_KINDS } from "../../archive/edits/merge-edits.ts";
-import { fileKey, type Rewrite, rewritesIn } from "../../archive/erasure/erasure-store.ts";
 import type { FileName } from "../../archive/history/file-state.ts";
 import { hideFile } from "../../archive/history/hide-file.ts";
-import {
-  type HistoryEvent,
-  historyOf,
-  mergeHistory,
-  onlyRestrictions,
-  subjectKey,
-} from "../../archive/history/merge.ts";
+import { type HistoryEvent, historyOf, mergeHistory, onlyRestrictions } from "../../archive/history/merge.ts";
 import {
   decisionFor,
   type Removal,
@@ -21,7 +14,7 @@ import {
   withoutOtherVersions,
 } from "../../archive/history/merge-difference.ts";
 import { type JournalHistory, readJournal } from "../../archive/history/merge-journal.ts";
-import { type Outcomes, outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { outcomesOf } from "../../archive/history/merge-outcome.ts";
 import { standingValues } from "../../archive/history/merge-values.ts";
 import { MIRROR_STATE } from "../../archive/lifecycle/stored-flags.ts";
 import { hasLines } from "./own-journal.ts";
@@ -48,12 +41,8 @@ export async function applyRestrictions(
   const seen = ours.events.filter((event) => isArrival(event) && !cameAfter(event, sent));
   const merged = mergeHistory(ours.history(), onlyRestrictions(historyOf([...seen, ...sent.events])));
   await restoreSettings(target, { restored: [], later: standingValues(merged, values), isOwn: true });
-  const outcomes = outcomesOf(merged);
-  const rewrites = rewritesIn(values);
-  const removals = withoutOtherVersions(removalsFor(ours, outcomes)).filter((removal) => {
-    const { collection, hash, before, decision, state } = removal;
-    // The page is hidden. The file stays for its other captures, until a person confirms the erasure.
-    if (before.isHeld && isOnlyRewritten(rewrites, outcomes, { collection, hash })) return false;
+  const removals = withoutOtherVersions(removalsFor(ours, outcomesOf(merged))).filter((removal) => {
+    const { before, decision, state } = removal;
     const isAddedAgain = ours.eventsOf(removal).some((event) => isArrival(event) && cameAfter(event, sent));
     return before.isShown || state !== "erased" || !(isAddedAgain || (before.hasBytes && decision.cause === "trashed"));
   });
@@ -82,20 +71,6 @@ async function repeat(services: RestoreTarget["services"], removal: Removal): Pr
   // No bytes are at stake.
   await services.withdrawals.withdraw(collection, hash, AbortSignal.abort(), { ...decisionFor(removal), withVersions });
   return true;
-}
-
-/** Whether a file was taken down only because a copy without an erased page has replaced it. */
-function isOnlyRewritten(rewrites: ReadonlyMap<string, Rewrite>, outcomes: Outcomes, original: FileName): boolean {
-  const chain = new Set([original.hash]);
-  for (const hash of chain) {
-    const file = { ...original, hash };
-    const rewrite = rewrites.get(fileKey(file));
-    if (!outcomes.has(subjectKey(file))) return true;
-    if (rewrite === undefined || rewrite.isUndone) return false;
-    if (rewrite.copy === undefined) return true;
-    chain.add(rewrite.copy);
-  }
-  return false;
 }
 
 const isArrival = ({ type, hash }: HistoryEvent): boolean =>

@@ -34,8 +34,14 @@ export class OwnJournal {
 
   /** Whether the journal of the backup is, byte for byte, the beginning of this one. */
   async beginsWith(reader: BackupReader, backup: StoredBackup): Promise<boolean> {
+    const bytes = await this.sharedBytes(reader, backup);
+    return bytes !== undefined && bytes === backup.journal.sizeBytes;
+  }
+
+  /** The length of the part that the backup has copied from a journal, if this one begins with that. */
+  async sharedBytes(reader: BackupReader, backup: StoredBackup): Promise<number | undefined> {
     const copied = await reader.copied(backup);
-    return copied?.bytes === backup.journal.sizeBytes && copied.sha256 === (await this.digestOf(copied.bytes));
+    return copied !== undefined && copied.sha256 === (await this.digestOf(copied.bytes)) ? copied.bytes : undefined;
   }
 
   /** Whether it has all lines of the backup before `end`, including the restrictions that were added to it. */

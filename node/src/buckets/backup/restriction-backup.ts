@@ -7,6 +7,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { fencedAccess, READ_ONLY } from "../../archive/bucket/access.ts";
+import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import type { Edit, JournalLine } from "../../archive/catalog/journal.ts";
@@ -84,19 +85,25 @@ export async function storedRestrictions(
     if (isEmpty && (await namesFiles(reader.journal(backup)))) return undefined;
     // A copy under another node id decides nothing about a running archive.
     const added = await reader.restrictions({ ...backup, successor: undefined });
-    if (backup.at !== lastMade && !(await new OwnJournal(journal).beginsWith(reader, backup))) {
-      isBehind = true;
-      lines += await restrictionsIn(bucket.read(backup.journal, signal));
-    }
+    const known =
+      backup.at === lastMade ? backup.journal.sizeBytes : await new OwnJournal(journal).sharedBytes(reader, backup);
+    isBehind ||= known === undefined;
+    lines += await restrictionsIn(bucket, backup, known, signal);
     lines += added;
   }
   return { lines, isBehind };
 }
 
-async function restrictionsIn(journal: Readable): Promise<string> {
+async function restrictionsIn(
+  bucket: Pick<Bucket, "read">,
+  { journal }: StoredBackup,
+  from: number | undefined,
+  signal: AbortSignal,
+): Promise<string> {
+  if (from === journal.sizeBytes) return "";
   const restricting = new RestrictingLines();
   let lines = "";
-  for await (const line of parsedLines(journal, RESTRICTING_KINDS))
+  for await (const line of parsedLines(bucket.read(journal, signal, from), RESTRICTING_KINDS))
     if (restricting.isWanted(line)) lines += lineText(line);
   return lines;
 }

@@ -66,6 +66,17 @@ test("the text leaves the database, its log and a damaged copy, once no reader n
   expect(reader.prepare("SELECT id FROM docs").all()).toHaveLength(8);
 });
 
+test("a rewrite removes fragments at any size", async () => {
+  await using dir = await indexFolder();
+  using database = openWriter(dir.file);
+  database.exec("PRAGMA secure_delete = OFF; CREATE TABLE titles (title)");
+  database.exec(`INSERT INTO titles VALUES ('A page about ${GONE}'), ('${KEPT}'); DELETE FROM titles WHERE rowid = 1`);
+  scrubInPlace(database);
+  expect(dir.found()).toEqual(["index.db"]);
+  expect(new Scrubber(database, 0).rewrite(1)).toBe(true);
+  expect([dir.found(), dir.found(KEPT)]).toEqual([[], ["index.db"]]);
+});
+
 test("the text leaves a large index too", async () => {
   await using dir = await indexFolder();
   using database = openWriter(dir.file);

@@ -92,14 +92,7 @@ export class Scrubber {
    */
   step(withdrawal: number, nowMs: () => number): void {
     const beganMs = nowMs();
-    let hasAdvanced = false;
-    try {
-      hasAdvanced = this.#file !== null && this.#advance(this.#file, withdrawal);
-    } catch (error) {
-      // Errors of SQLite other than damage, such as a full volume, are ignored, and the step is repeated later. They must
-      // not end this thread, which also removes withdrawn pages. The node's status already reports a full volume.
-      if (!isDatabaseError(error) || isDamage(error)) throw error;
-    }
+    const hasAdvanced = attempt(() => this.#file !== null && this.#advance(this.#file, withdrawal));
     const restMs = Math.min(REST.longestMs, REST.factor * (nowMs() - beganMs));
     this.#restsUntilMs = nowMs() + Math.max(restMs, hasAdvanced ? 0 : REST.afterFailureMs);
   }
@@ -111,10 +104,15 @@ export class Scrubber {
   /** Rewrites the database at any size, outside of transactions. @returns false if room is lacking, or a reader is in the way */
   rewrite(withdrawal: number): boolean {
     if (this.#file === null || this.isRewritten(withdrawal)) return true;
+    const file = this.#file;
+    return attempt(() => this.#rewrite(file, withdrawal));
+  }
+
+  #rewrite(file: string, withdrawal: number): boolean {
     if (this.#rewritten?.withdrawal !== withdrawal) {
-      if (!this.#canRewrite(this.#file, Number.POSITIVE_INFINITY)) return false;
+      if (!this.#canRewrite(file, Number.POSITIVE_INFINITY)) return false;
       // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it.
-      const folder = dirname(this.#file).replaceAll("'", "''");
+      const folder = dirname(file).replaceAll("'", "''");
       this.#database.exec(`PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '${folder}'`);
       try {
         this.#database.exec("VACUUM");
@@ -187,5 +185,18 @@ export class Scrubber {
   /** Runs a PRAGMA, and returns the first column of its result as a number. */
   #pragma(name: string): number {
     return Number(Object.values(this.#database.prepare(`PRAGMA ${name}`).get() ?? {})[0]);
+  }
+}
+
+/**
+ * Errors of SQLite other than damage, such as a full volume, are ignored, and the work is repeated later. They must not end
+ * this thread, which also removes withdrawn pages. The node's status already reports a full volume.
+ */
+function attempt(work: () => boolean): boolean {
+  try {
+    return work();
+  } catch (error) {
+    if (!isDatabaseError(error) || isDamage(error)) throw error;
+    return false;
   }
 }

@@ -23,6 +23,7 @@ import { TextPlan } from "../../archive/collections/text-plan.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
 import { Edits } from "../../archive/edits/edits.ts";
 import { Tags } from "../../archive/edits/tags.ts";
+import { ErasureStore } from "../../archive/erasure/erasure-store.ts";
 import { ArchiveParser } from "../../archive/ingest/archive-parser.ts";
 import { createIngestService, type IngestDeps, type IngestService } from "../../archive/ingest/ingest-service.ts";
 import { createIngestMetrics } from "../../archive/ingest/metrics.ts";
@@ -207,7 +208,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     {
       beforeCommit: async (collection, arriving): Promise<void> => {
         await collectionHistory.beforeFile(collection);
-        if (arriving !== undefined) await carryWithdrawals({ index, withdrawnPages }, arriving);
+        if (arriving !== undefined) await carryWithdrawals({ index, withdrawnPages, erasureStore }, arriving);
       },
       onUnfinished: (): void => unfinished.wake(),
       noteLonger: ({ collection, hash }, longer): Promise<void> =>
@@ -235,6 +236,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   });
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
   const collections = () => collectionList.all();
+  const erasureStore = new ErasureStore(edits);
   const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
   const tasks = [
     unfinished,
@@ -387,6 +389,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       checksums,
       edits,
       withdrawnPages,
+      erasureStore,
       recordIds,
       withdrawalCounts,
       settings,

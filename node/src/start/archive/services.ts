@@ -19,7 +19,7 @@ import { PolicyCopies } from "../../archive/copies/policy-copies.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
 import type { Tags } from "../../archive/edits/tags.ts";
 import { ComparedFiles } from "../../archive/erasure/compared-files.ts";
-import { ErasureStore } from "../../archive/erasure/erasure-store.ts";
+import type { ErasureStore } from "../../archive/erasure/erasure-store.ts";
 import { PageFiles } from "../../archive/erasure/page-files.ts";
 import { FileHistory } from "../../archive/history/file-history.ts";
 import type { ArchiveParser } from "../../archive/ingest/archive-parser.ts";
@@ -105,6 +105,7 @@ export interface Engines extends FileEngines {
   readonly siteHistories: ArchiveServices["siteHistories"];
   readonly siteList: ArchiveServices["siteList"];
   readonly withdrawnPages: WithdrawnPages;
+  readonly erasureStore: ErasureStore;
   readonly recordIds: RecordIds;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;
@@ -138,7 +139,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const withHistory = { ...engines, history, beginsWith };
   const policyCopies = new PolicyCopies(engines);
   const trash = new Trash({ ...withHistory, policyCopies, trials: engines.trialList, write });
-  const erasureStore = new ErasureStore(engines.edits);
+  const { erasureStore } = engines;
   const others = otherCollections({
     captures: index,
     withdrawnIn: (collection) => withdrawnIn(engines.withdrawnPages, collection),

@@ -28,6 +28,17 @@ test("a peer whose replaced pin still counts is one peer", () => {
   expect(trust.entries).toBe(1);
 });
 
+test("the node learns of the volumes that a scale-down has left", () => {
+  const { federation } = new DocumentIssuer().issue({
+    node: effectiveNode(archiveNode({}), SETTINGS),
+    stored: { trust: undefined, federation: undefined, trustFloor: 0, federationFloor: 0 },
+    createdAt: "2026-11-23T00:00:00Z",
+    spareVolumes: ["data-alpha-2", "data-alpha-1"],
+    now: new Date("2026-11-24T00:00:00Z"),
+  });
+  expect(JSON.parse(federation.text)).toMatchObject({ spareVolumes: ["data-alpha-1", "data-alpha-2"] });
+});
+
 test.each([
   { peers: 4_000, policies: 0 },
   { peers: 1_000, policies: 16 },

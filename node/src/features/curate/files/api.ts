@@ -200,20 +200,23 @@ const Withdrawn = Type.Object({
 });
 
 const withdrawRoute = onPrimary<FeatureNeeds>(async (app, options) => {
-  const route = tokenRoute(adminIn("params.name"), {
-    ...describedAs("withdraw"),
-    description:
-      "It needs `trash` or `erase`. With status 204, its captures and its text are gone. With `erase`, and unless another collection holds it, its bytes are " +
-      "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
-      "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
-      "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
-      "place are not deleted: the header `Archive-Remains-At` names its source. `Archive-Lost-Revisits` counts " +
-      "the revisits that lost their content, with `+` if there may be more. `Archive-Other-Files` lists " +
-      "other files that still show some of its captures, as `COLLECTION/HASH`, and ends with `*` if there may be more.",
-    params: BlobParams,
-    querystring: Type.Object(REMOVAL_FIELDS),
-    response: { 202: Withdrawn, 204: { description: "The file is withdrawn", type: "null" } },
-  });
+  const route = tokenRoute(
+    { ...adminIn("params.name"), in: "any-collection" },
+    {
+      ...describedAs("withdraw"),
+      description:
+        "It needs `trash` or `erase`. With status 204, its captures and its text are gone. With `erase`, and unless another collection holds it, its bytes are " +
+        "deleted. The archive remembers the withdrawal: sync from peers does not restore the file, and an " +
+        "upload does only with `again`. The request is idempotent. The header `Archive-Still-In` lists the " +
+        "other collections that the caller may read and that hold the file. The bytes of a file that stays in " +
+        "place are not deleted: the header `Archive-Remains-At` names its source. `Archive-Lost-Revisits` counts " +
+        "the revisits that lost their content, with `+` if there may be more. `Archive-Other-Files` lists " +
+        "other files that still show some of its captures, as `COLLECTION/HASH`, and ends with `*` if there may be more.",
+      params: BlobParams,
+      querystring: Type.Object(REMOVAL_FIELDS),
+      response: { 202: Withdrawn, 204: { description: "The file is withdrawn", type: "null" } },
+    },
+  );
   app.delete("/api/v1/collections/:name/warcs/:hash", route, async (request, reply) => {
     const hash = request.params.hash.toLowerCase();
     const { name } = request.params;

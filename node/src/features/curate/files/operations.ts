@@ -6,6 +6,7 @@ import type { BlobInfo, BlobQueries } from "../../../archive/archive.ts";
 import { type Caller, hasRole } from "../../../archive/caller.ts";
 import type { CollectionList } from "../../../archive/collections/collection-list.ts";
 import type { Decision } from "../../../archive/history/file-history.ts";
+import type { FileName } from "../../../archive/history/file-state.ts";
 import type { PageWithdrawalService, WithdrawalService } from "../../../archive/services/withdrawal-service.ts";
 import type { Trash } from "../../../archive/trash-and-expiry/trash.ts";
 import { hidesCaptures } from "../../../contract/collections/collection-rules.ts";
@@ -19,6 +20,7 @@ import { fileEffects, fileRemoval } from "../takedowns/content-effects.ts";
 import { LOST_REVISITS, lostRevisits } from "../takedowns/lost-revisits.ts";
 import {
   ASK_PEERS,
+  checkStored,
   collectionsFor,
   OTHER_FILES,
   otherFileFields,
@@ -113,7 +115,7 @@ export const FILE_OPERATIONS = {
     }),
     ...adminOf("collection"),
     // The files of a collection that is no longer declared are still stored.
-    allowsUnknown: "local",
+    allowsUnknown: "stored",
     whenStopped: "withdrawals",
     // It waits up to 20 seconds for the text to leave the search index.
     timeoutMs: 60_000,
@@ -123,6 +125,7 @@ export const FILE_OPERATIONS = {
       const peers = checked(needs, { collection, reason, askPeers }, call);
       const trash = fileIntoTrash(removal);
       const file = await needs.blobs.blob(collection, hash, signal);
+      await checkFileStored(needs, { collection, hash }, call);
       await withdrawals.checkLongest(collection, hash, !trash);
       const keptAt = trash ? await trashTime(needs, { collection, hash }, file) : undefined;
       const stillIn = await stillHeldIn(needs, collection, hash, call);
@@ -154,6 +157,7 @@ export const FILE_OPERATIONS = {
       const { signal } = call;
       checked(needs, { collection, reason, askPeers }, call);
       const trash = fileIntoTrash(removal);
+      await checkFileStored(needs, { collection, hash }, call);
       await withdrawals.checkLongest(collection, hash, !trash);
       if (trash) await trashTime(needs, { collection, hash }, await needs.blobs.blob(collection, hash, signal));
       const effects = await fileEffects(needs, collection, hash, call);
@@ -171,6 +175,12 @@ export const FILE_OPERATIONS = {
     audit: "by-service",
   }),
 };
+
+async function checkFileStored(needs: FileWithdrawalNeeds, { collection, hash }: FileName, call: Call): Promise<void> {
+  const isKnown = async () =>
+    (await needs.blobs.blob(collection, hash, call.signal)) ?? needs.trash.file({ collection, hash });
+  if (!call.isLocal) await checkStored(needs, collection, async () => (await isKnown()) !== undefined);
+}
 
 /** Adds the shorter versions that go with the file. It has all their captures. */
 async function withShorter(

@@ -1,5 +1,5 @@
 /**
- * Holds back the reads of each public mirror after a start, until its owner has been asked once. Otherwise it would show what
+ * Holds back the reads of each mirror after a start, until its owner has been asked once. Otherwise it would show what
  * was withdrawn while this archive was down. An owner that is slow or gone must not make the mirror unavailable.
  */
 import type { ArchiveServices } from "../../../archive/archive.ts";
@@ -41,8 +41,8 @@ export class FirstContacts {
 
   #waits(): ReadonlyMap<string, PromiseWithResolvers<void>> {
     if (this.#awaited !== undefined) return this.#awaited;
-    const shown = this.#settings.list("collections").filter(({ mirror, access }) => mirror && access === "Public");
-    this.#awaited = new Map(shown.map(({ name }) => [name, Promise.withResolvers<void>()]));
+    const mirrors = this.#settings.list("collections").filter(({ mirror }) => mirror !== undefined);
+    this.#awaited = new Map(mirrors.map(({ name }) => [name, Promise.withResolvers<void>()]));
     return this.#awaited;
   }
 }

@@ -382,9 +382,9 @@ export class MirrorEditor implements Pick<Mirrors, "add" | "change" | "remove" |
   /** Whoever had the owner's key may have withdrawn files, or asked for erasures. The new owner decides about them. */
   async #inheritTakedowns(name: string, state: MirrorState, as: string): Promise<void> {
     const { services, follower, records } = this.#parts;
-    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime))
-      for (const file of page) await services.history.releaseQuarantined(file, as);
     const feed = await records.feed(refOf(state), follower.lifetime);
+    for await (const page of services.history.keptFiles(name, "quarantine", follower.lifetime))
+      for (const file of page) await services.history.releaseQuarantined(file, as, feed.isErased(file.hash));
     await inheritErasures(services, as, feed, new Date(state.version ?? 0).toISOString());
   }
 

@@ -136,15 +136,14 @@ export class FeedTracker {
   }
 
   async #removalOf(feed: FeedState, state: KnownFile): Promise<readonly CollectionChange[]> {
-    const { history, erasureStore } = this.#parts.services;
-    const { hash: file, withdrawal, hasBytes, cause } = state;
+    const { erasureStore } = this.#parts.services;
+    const { hash: file, withdrawal, cause } = state;
     const by = withdrawal?.successor;
     if (by !== undefined)
       return feed.isWithdrawn(file) || feed.replacements.get(file) === by
         ? []
         : [{ type: "file-replacement", file, by }];
-    if ((hasBytes || cause === "quarantined") && (await history.isUnreviewed(state)))
-      return withdrawalOf(feed, file, cause).map((change) => ({ ...change, in_review: true }));
+    if (await this.#isInReview(state)) return inReview(withdrawalOf(feed, file, cause));
     const isConfirmed = feed.isInReview(file) && withdrawal?.by === "archive";
     const [rewrite] = cause === "takedown" ? erasureStore.chainOf(state) : [];
     const rewritten = rewrite && {
@@ -152,10 +151,17 @@ export class FeedTracker {
       records: rewrite.records,
       pages: rewrite.erasures.slice(0, FEED_LIMITS.files),
     };
-    return withdrawalOf(feed, file, cause, isConfirmed).map((change) => ({
-      ...change,
-      ...(rewritten && { rewritten }),
-    }));
+    return withdrawalOf(feed, file, cause, isConfirmed || (rewrite !== undefined && !feed.isRewritten(file))).map(
+      (change) => ({
+        ...change,
+        ...(rewritten && { rewritten }),
+      }),
+    );
+  }
+
+  async #isInReview(state: KnownFile | undefined): Promise<boolean> {
+    if (state === undefined || !(state.hasBytes || state.cause === "quarantined")) return false;
+    return this.#parts.services.history.isUnreviewed(state);
   }
 
   /** Holders may still show a replaced file, so it is withdrawn together with any longer version. */
@@ -171,9 +177,13 @@ export class FeedTracker {
       signal,
     );
     for (const { hash, hiddenBy } of longer.values()) if (hiddenBy !== undefined) replacements.delete(hash);
-    const starts = [...latestVersions(replacements, replacements.keys())].flatMap(([file, latest]) =>
-      withdrawalOf(feed, file, longer.get(latest)?.hiddenBy),
-    );
+    const starts: FileWithdrawal[] = [];
+    for (const [file, latest] of latestVersions(replacements, replacements.keys())) {
+      const state = longer.get(latest);
+      const isConfirmed = feed.isInReview(file) && state?.withdrawal?.by === "archive";
+      if (await this.#isInReview(state)) starts.push(...inReview(withdrawalOf(feed, file, state?.hiddenBy)));
+      else starts.push(...withdrawalOf(feed, file, state?.hiddenBy, isConfirmed));
+    }
     const held = await holdings.heldOf(
       this.#collection,
       starts.map(({ file }) => file),
@@ -210,18 +220,21 @@ export class FeedTracker {
   }
 }
 
-/** A withdrawal is published again only when its cause becomes stricter or this archive's own, or a person has confirmed it. */
+const inReview = (changes: readonly FileWithdrawal[]): FileWithdrawal[] =>
+  changes.map((change) => ({ ...change, in_review: true }));
+
+/** A withdrawal is published again only when its cause becomes stricter or this archive's own, or its other members change. */
 function withdrawalOf(
   feed: FeedState,
   file: string,
   ownCause: Cause | undefined,
-  isConfirmed = false,
+  isChanged = false,
 ): readonly FileWithdrawal[] {
   const [cause, published] = [ownCause && FEED_CAUSES[ownCause], feed.causeOf(file)];
   if (cause === undefined) return [];
   if (feed.isWithheldBySource(file)) return [{ type: "file-withdrawal", file, withdrawn: true, cause: "takedown" }];
   const isStricter = published === undefined || CAUSES.indexOf(cause) > CAUSES.indexOf(published);
-  if (!isStricter && !isConfirmed) return [];
+  if (!isStricter && !isChanged) return [];
   return [{ type: "file-withdrawal", file, withdrawn: true, cause: isStricter ? cause : published }];
 }
 

@@ -116,6 +116,16 @@ export class FeedState {
     return found?.change.type === "file-withdrawal" && found.change.cause === WITHHELD_BY_SOURCE;
   }
 
+  /** Whether the owner no longer has the bytes of a withdrawn file. */
+  isErased(file: string): boolean {
+    return this.isWithdrawn(file) && this.causeOf(file) !== "trashed" && !this.isInReview(file);
+  }
+
+  isRewritten(file: string): boolean {
+    const found = this.#latestOf(file);
+    return found?.change.type === "file-withdrawal" && found.change.rewritten !== undefined;
+  }
+
   isInReview(file: string): boolean {
     const found = this.#latestOf(file);
     return found?.change.type === "file-withdrawal" && found.change.in_review === true;

@@ -4866,6 +4866,7 @@ export interface Texts {
     readonly unreviewed: string;
     readonly decision: {
       readonly happened: (file: string, title: string) => string;
+      readonly absent: string;
       readonly follows: string;
     };
     readonly keptUntil: (day: Part) => Html;

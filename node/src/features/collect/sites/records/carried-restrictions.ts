@@ -1,6 +1,8 @@
 /** Lets what is hidden of a site follow it to its new address. It becomes withdrawn pages, whoever owns the collection's rules. */
+
 import { surt } from "../../../../archive/captures/surt.ts";
 import { hiddenCaptures, hidingOf } from "../../../../archive/withdrawals/hidden-captures.ts";
+import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts";
 import { addressOfSite, type Site } from "../../../../contract/collections/site-address.ts";
 import { EVERY_ADDRESS, parseRule } from "../../../../contract/collections/visibility-rule.ts";
 import type { CollectionConfig } from "../../../../contract/settings/collections.ts";
@@ -16,7 +18,7 @@ import type { PageWithdrawal } from "../../../../model/takedowns/page-withdrawal
 import type { FeatureNeeds } from "../needs.ts";
 
 export type CarryingNeeds = Pick<FeatureNeeds, "changes" | "erasureStore" | "settings" | "withdrawnPages">;
-type Restriction = PageWithdrawal & { readonly skipInCrawls?: boolean | undefined };
+type Restriction = PageWithdrawal & { readonly skipInCrawls?: boolean | undefined; readonly isErased?: boolean };
 
 /** Call it before the new site is stored. @throws {StorageError} */
 export async function carryRestrictions(
@@ -30,14 +32,21 @@ export async function carryRestrictions(
     .of(collection)
     // That of a whole site since some date hides what others have put at its old address.
     .filter(({ address, from, source }) => source === undefined && !(from && withdrawnSite(address)))
-    .map((page) => ({ ...page, skipInCrawls: erasureStore.isSkippedInCrawls(page) || undefined }));
+    .map((page) => ({
+      ...page,
+      skipInCrawls: erasureStore.isSkippedInCrawls(page) || undefined,
+      isErased: erasureStore.isActive(page),
+    }));
+  const erased = new Set<string>();
   const now = timestampOf(new Date());
   for (const one of [...withdrawn, ...excludedBy(settings.get("collections", collection)?.value)]) {
     const address = lastMoment(one.to ?? "") < now ? undefined : movedAddress(one, old, next);
     if (address === undefined || addressProblem({ address }) !== undefined) continue;
     if (await withdrawnPages.carry(collection, { ...one, address }, author))
       await changes.record(author, { action: "withdraw", collection, subject: `${address}: ${one.reason}` });
+    if (one.isErased) erased.add(withdrawalId({ ...one, address }));
   }
+  for (const page of withdrawnPages.of(collection).filter(({ id }) => erased.has(id))) await erasureStore.inherit(page);
 }
 
 /** Exceptions are not carried, and a rule on the age of captures hides all of them. */

@@ -2,6 +2,7 @@
 
 import Type from "typebox";
 import { hasRole } from "../../../../archive/caller.ts";
+import type { ErasureName } from "../../../../archive/erasure/erasure-store.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
 import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts";
 import { type AddressInTime, addressProblem, hasInvalidDate } from "../../../../model/takedowns/address-in-time.ts";
@@ -12,7 +13,7 @@ import { adminOf, type Call, operationsWith } from "../../../../operations/opera
 import { CollectionName } from "../../../../web/responses/schemas.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { checkPageStored, WITHDRAWN_PAGE_OPERATIONS } from "../pages/operations.ts";
-import { requestSender, withReach } from "../reach.ts";
+import { checkStored, requestSender, withReach } from "../reach.ts";
 import { pageErasureEffects } from "./effects.ts";
 import { sameContentNotes, stillStoredIn } from "./remaining-copies.ts";
 
@@ -101,7 +102,12 @@ export const ERASURE_OPERATIONS = {
     input: Type.Object({ collection: CollectionName }),
     output: Type.Array(ErasureStatusSchema),
     ...adminOf("collection"),
-    run: async ({ erasures }, { collection }, call) => erasures.list(collection).map((one) => shownTo(call, one)),
+    allowsUnknown: "stored",
+    run: async (needs, { collection }, call) => {
+      const erasures = needs.erasures.list(collection);
+      await checkStored(needs, collection, async () => erasures.length > 0);
+      return erasures.map((one) => shownTo(call, one));
+    },
     http: { route: `GET ${PATH}`, list: { name: "erasures", keyOf: ({ id }) => id } },
   }),
   "erasure-show": operation.readOnly({
@@ -109,7 +115,8 @@ export const ERASURE_OPERATIONS = {
     input: Named,
     output: ErasureStatusSchema,
     ...adminOf("collection"),
-    run: async ({ erasures }, name, call) => shownTo(call, erasures.status(name)),
+    allowsUnknown: "stored",
+    run: async (needs, name, call) => shownTo(call, needs.erasures.status(await stored(needs, name))),
     http: `GET ${PATH}/:id`,
   }),
   "erasure-skip-holders": operation({
@@ -118,7 +125,8 @@ export const ERASURE_OPERATIONS = {
     input: Named,
     output: ErasureStatusSchema,
     ...adminOf("collection"),
-    run: async ({ erasures }, name, call) => shownTo(call, await erasures.skipHolders(name)),
+    allowsUnknown: "stored",
+    run: async (needs, name, call) => shownTo(call, await needs.erasures.skipHolders(await stored(needs, name))),
     audit: ({ collection }, erasure) => ({
       action: "erase-page",
       collection,
@@ -127,6 +135,11 @@ export const ERASURE_OPERATIONS = {
     http: `POST ${PATH}/:id/skip-holders`,
   }),
 };
+
+async function stored(needs: FeatureNeeds, name: ErasureName): Promise<ErasureName> {
+  await checkStored(needs, name.collection, async () => needs.erasureStore.get(name) !== undefined);
+  return name;
+}
 
 /**
  * Returns the address and period of the page to erase, after checking them and that this archive owns the collection. Refuses
