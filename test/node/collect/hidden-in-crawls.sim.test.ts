@@ -69,6 +69,9 @@ test("a withdrawn page stays hidden when its site is followed to a new address",
   await owner.place.ask("site-crawl", site);
   await world.pass("15s");
   await owner.place.ask("site-follow", site);
+  const address = `${next.url}/`;
+  await owner.place.ask("site-record-change", { ...site, sites: [{ address, networks: "private" }] });
+  await owner.place.ask("site-crawl", { ...site, sites: [address] });
   await owner.untilShown("default", `${next.url}${shown}`);
   expect([next.asked.includes(hidden), await owner.shows("default", `${next.url}${hidden}`)]).toEqual([true, false]);
 });

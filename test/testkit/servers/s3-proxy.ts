@@ -21,8 +21,17 @@ export interface S3Proxy extends AsyncDisposable {
   release(): void;
 }
 
-const SLOW_DOWN = "<Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>";
-const LOCKED = "<Error><Code>RetentionPolicyNotMet</Code><Message>The object is retained.</Message></Error>";
+const UNREAD: ReadonlySet<string | undefined> = new Set(["hang", "reject", "deny"]);
+
+function refuse(response: ServerResponse, fault: "reject" | "deny"): void {
+  const [status, code, message] =
+    fault === "reject"
+      ? [503, "SlowDown", "Please reduce your request rate."]
+      : [403, "RetentionPolicyNotMet", "The object is retained."];
+  response
+    .writeHead(status, { "content-type": "application/xml" })
+    .end(`<Error><Code>${code}</Code><Message>${message}</Message></Error>`);
+}
 
 export async function s3Proxy(service: string): Promise<S3Proxy> {
   const requests: string[] = [];
@@ -39,7 +48,7 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
       held.push(line);
       hanging.add(response);
     };
-    if (["hang", "reject", "deny"].includes(fault ?? "")) request.resume();
+    if (UNREAD.has(fault)) request.resume();
     if (fault === "hang") hold();
     else if (fault === "late") {
       const keep = (body: Buffer): void => {
@@ -48,8 +57,7 @@ export async function s3Proxy(service: string): Promise<S3Proxy> {
         hold();
       };
       buffer(request).then(keep, () => response.destroy());
-    } else if (fault === "reject") response.writeHead(503, { "content-type": "application/xml" }).end(SLOW_DOWN);
-    else if (fault === "deny") response.writeHead(403, { "content-type": "application/xml" }).end(LOCKED);
+    } else if (fault === "reject" || fault === "deny") refuse(response, fault);
     else {
       const passed = send({ hostname, port, method, path, headers }, (answer) => {
         if (fault === "mute") answer.resume().on("end", hold);
