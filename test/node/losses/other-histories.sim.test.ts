@@ -40,6 +40,18 @@ async function backUp({ place }: MirrorArchive): Promise<void> {
   await place.command("backup");
 }
 
+/** The owner keeps only its keys. */
+async function rebuild(owner: MirrorArchive, holder: MirrorArchive): Promise<void> {
+  await owner.restart(async () => {
+    const { journal, catalog, blobs } = dataFiles(owner.place.dataDir);
+    for (const path of [journal, catalog, `${catalog}-wal`, `${catalog}-shm`, blobs])
+      await rm(path, { force: true, recursive: true });
+    await owner.configure({ backup: undefined });
+  });
+  await owner.place.ask("collection-restore", { address: holder.node.url, nodeId: holder.id, approve: [] });
+  await world.pass("1m");
+}
+
 /** Expects that the page is hidden and stored, and that one choice erases it. */
 async function confirmErasure(at: MirrorArchive): Promise<void> {
   const { choices } = await at.until("the decision", async () =>
@@ -69,27 +81,49 @@ test.each(["stands", "was lifted"])("a snapshot from before an erasure that %s",
   if (withdrawal === "stands") await confirmErasure(owner);
 });
 
-test("a file in review goes to no backup, and no holder is asked to delete it until a person decides", async () => {
+test("a confirmation does not bring back the original of a copy that was taken down", async () => {
   await using stack = new AsyncDisposableStack();
-  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
   await withBackups(stack, owner);
-  await town(owner, holder, true);
+  await town(owner);
   await backUp(owner);
   const rollBack = await owner.snapshot();
-  await holder.stop();
-  await owner.place.ask("withdraw", { collection, hash, erase: true });
-  await world.pass("10s");
-  await rollBack();
-  await holder.start();
-  await holder.untilShown(collection, ANN, false);
-  await world.pass("10m");
+  const { files } = await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
+  await owner.place.ask("withdraw", { collection, hash: files[0]?.copy ?? "", trash: true });
   await backUp(owner);
-  expect((await owner.place.ask("backup-list", {})).map(({ files }) => files).toSorted()).toEqual([0, 1]);
-  expect([hasSecret(owner), hasSecret(holder), (await holder.mirror(collection)).pending]).toEqual([true, true, []]);
-  await owner.place.ask("trash-erase-file", { collection, hash });
-  await world.pass("5m");
-  expect([hasSecret(owner), hasSecret(holder)]).toEqual([false, false]);
+  await rollBack();
+  await erase(owner, ANN, { collection });
+  await world.pass("1m");
+  expect([await owner.shows(collection, ANN), await owner.shows(collection, BOB)]).toEqual([false, false]);
 });
+
+test.each([false, true])(
+  "a file in review goes to no backup, and no holder is asked to delete it until a person decides; rebuilt: %s",
+  async (isRebuilt) => {
+    await using stack = new AsyncDisposableStack();
+    const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+    await withBackups(stack, owner);
+    await town(owner, holder, true);
+    await backUp(owner);
+    const rollBack = await owner.snapshot();
+    await holder.stop();
+    await owner.place.ask("withdraw", { collection, hash, erase: true });
+    await world.pass("10s");
+    await rollBack();
+    await holder.start();
+    await holder.untilShown(collection, ANN, false);
+    await world.pass("10m");
+    await backUp(owner);
+    expect((await owner.place.ask("backup-list", {})).map(({ files }) => files).toSorted()).toEqual([0, 1]);
+    expect([hasSecret(owner), hasSecret(holder), (await holder.mirror(collection)).pending]).toEqual([true, true, []]);
+    if (isRebuilt) await rebuild(owner, holder);
+    const { choices = [] } = (await decisionsAt(owner)).find(({ kind }) => kind === "trashed-file") ?? {};
+    expect(hasSecret(holder)).toBe(true);
+    await owner.place.ask(choices[0]?.operation as "withdraw", choices[0]?.input as never);
+    await world.pass("5m");
+    expect([hasSecret(owner), hasSecret(holder)]).toEqual([false, false]);
+  },
+);
 
 test("a rebuilt owner knows an erasure, and does not recover the original", async () => {
   await using stack = new AsyncDisposableStack();
@@ -97,11 +131,7 @@ test("a rebuilt owner knows an erasure, and does not recover the original", asyn
   await town(owner, holder);
   await untilErasure(owner, await erase(owner, ANN, { collection }), "complete");
   await holder.untilPending(collection, { kind: "deletions" });
-  await owner.restart(async () => {
-    const { journal, catalog } = dataFiles(owner.place.dataDir);
-    for (const path of [journal, catalog, `${catalog}-wal`, `${catalog}-shm`]) await rm(path, { force: true });
-  });
-  await owner.place.ask("collection-restore", { address: holder.node.url, nodeId: holder.id, approve: [] });
+  await rebuild(owner, holder);
   await owner.untilShown(collection, BOB);
   expect(await owner.place.ask("erasure-list", { collection })).toMatchObject([{ address: ANN, files: [{ hash }] }]);
   expect(await refusal(owner, "recover", collection, "--file", hash)).toMatch(/erased/);

@@ -49,7 +49,7 @@ test("takedowns work meanwhile, and a mistyped collection is still refused", asy
   expect((await withdraw("nesw")).json).toMatchObject({ code: "collection-unknown" });
   expect((await owner.api.withdraw(other.sha256, "nesw")).json).toMatchObject({ code: "collection-unknown" });
   expect((await withdraw(collection)).status).toBe(200);
-  expect((await owner.api.withdraw(other.sha256, collection)).status).toBe(204);
+  for (const _repeated of [false, true]) expect((await owner.api.withdraw(other.sha256, collection)).status).toBe(204);
   await untilErasure(owner, await erase(owner, file.urls[1], { collection, skipHolders: true }), "complete");
   expect([await owner.stores(file), await owner.stores(other)]).toEqual([false, false]);
 

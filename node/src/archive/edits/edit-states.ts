@@ -115,7 +115,10 @@ export const EDIT_STATES: readonly EditState[] = [
     kind: "rewritten-file",
     merge: latestPresenceWins,
     liveRestore: "content",
-    fromOtherHistory: (other, own) => own ?? (other && { ...membersOf(other), isReported: true }),
+    fromOtherHistory: (other, own) =>
+      own && (membersOf(own)["isUndone"] !== true || membersOf(other)["isUndone"] === true)
+        ? own
+        : other && { ...membersOf(other), isReported: true },
     contents: "the copies that these erasures have made of files",
   }),
   defineState({

@@ -104,7 +104,7 @@ export class Erasures implements Component {
       ...new Set([...earlier, ...obstacles.filter((one) => one.kind === kind).flatMap(({ hash }) => hash ?? [])]),
     ];
     const [reviewed, confirmed] = [named("unattributed", before?.reviewed), named("unconfirmed", before?.confirmed)];
-    if (before?.needsConfirmation) await returnOriginals(this.#parts, before);
+    if (before !== undefined) await returnOriginals(this.#parts, before);
     await this.#store.request({
       ...erasure,
       ...(reviewed.length > 0 && { reviewed }),

@@ -3,6 +3,7 @@
  * to do follows from the journal and the catalog alone, so that it can be repeated after a crash, a restore or a failover.
  */
 
+import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";
 import { wholeSeconds } from "../../model/whole-seconds.ts";
 import type { WriteFence } from "../../platform/lifecycle/write-fence.ts";
@@ -65,7 +66,10 @@ const isWanted = ({ services }: CopyParts, { collection, erasures }: Rewrite): b
  */
 export function isChangeable({ services: { collectionList } }: Pick<StepParts, "services">, name: string): boolean {
   const { is } = collectionList.lifecycleOf(name);
-  return is === "absent" || (is === "open" && collectionList.own().some((one) => one.name === name));
+  return (
+    (is === "absent" && !isCompanionName(name)) ||
+    (is === "open" && collectionList.own().some((one) => one.name === name))
+  );
 }
 
 /**
@@ -139,13 +143,19 @@ export async function addCopy(
 
 /**
  * Takes the files that another history has rewritten for an erasure out of their review in the trash, so that this archive
- * makes its own copies. That shows nothing, because all their erased pages are withdrawn.
+ * makes its own copies. A file stays there while another of its erasures is lifted or unconfirmed, or if its copy was withdrawn.
  */
-export async function returnOriginals(parts: StepParts, { collection, id }: Erasure): Promise<void> {
-  const { erasureStore, history } = parts.services;
-  for (const one of erasureStore.rewrites()) {
-    if (one.collection !== collection || !one.erasures.includes(id) || !isWanted(parts, one)) continue;
-    if (await history.isUnreviewed(one)) await history.bringBack({ collection, hash: one.hash }, "trash");
+export async function returnOriginals({ services }: StepParts, { collection, id }: Erasure): Promise<void> {
+  const { erasureStore, history } = services;
+  const isConfirmed = (other: string) =>
+    erasureStore.isActive({ collection, id: other }) &&
+    (other === id || !erasureStore.get({ collection, id: other })?.needsConfirmation);
+  for (const one of erasureStore.rewrites().filter((rewrite) => rewrite.collection === collection)) {
+    const chain = erasureStore.chainOf(one);
+    const [ids, copy] = [chain.flatMap(({ erasures }) => erasures), chain.at(-1)?.copy];
+    if (!ids.includes(id) || !ids.every(isConfirmed) || !(await history.isUnreviewed(one))) continue;
+    if (copy === undefined || (await history.state({ collection, hash: copy })).hiddenBy === undefined)
+      await history.bringBack({ collection, hash: one.hash }, "trash");
   }
 }
 
@@ -333,8 +343,11 @@ async function moveTags({ services }: StepParts, { collection, hash }: FileName,
 async function undo(parts: StepParts, original: Rewrite, signal: AbortSignal): Promise<void> {
   const { erasureStore, stored } = parts.services;
   const { collection } = original;
-  if (!(await stored.check(original.hash, signal))) return;
-  for (const rewrite of erasureStore.chainOf(original).toReversed()) {
+  if (original.isReported || !(await stored.check(original.hash, signal))) return;
+  for (const rewrite of erasureStore
+    .chainOf(original)
+    .filter(({ isReported }) => !isReported)
+    .toReversed()) {
     const { copy, filename = copy } = rewrite;
     const subject = `${filename}: the copy of an erasure that was ended`;
     if (copy !== undefined && (await parts.withdraw(collection, copy, signal, { cause: "trashed", keepIn: "trash" })))

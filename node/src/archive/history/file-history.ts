@@ -215,6 +215,13 @@ export class FileHistory {
     return (await this.#parts.edits.get(TRASH_REVIEW, reviewEdit(file).key)) !== undefined;
   }
 
+  /** Whether a withdrawn file waits for a person's decision, also if this archive lacks its bytes. */
+  async isInReview(state: KnownFile): Promise<boolean> {
+    const { hasBytes, hiddenBy, withdrawal } = state;
+    const isOpen = hasBytes || hiddenBy === "quarantined" || withdrawal?.by === "owner";
+    return hiddenBy !== undefined && isOpen && this.isUnreviewed(state);
+  }
+
   /** The files in the trash that another history has erased. */
   async erasedElsewhere(signal: AbortSignal): Promise<readonly FileName[]> {
     const files: FileName[] = [];

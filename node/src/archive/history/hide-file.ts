@@ -17,6 +17,8 @@ export interface HidingServices {
 interface OtherDecision extends Pick<Withdrawn, "cause" | "by" | "isDateUnknown"> {
   /** The other history no longer has the bytes. */
   readonly isErased: boolean;
+  /** Nobody has confirmed it there, so holders wait for a decision even if this archive lacks the file. */
+  readonly isInReview?: boolean;
   readonly isInMirror?: boolean;
   readonly withVersions?: WithdrawOptions["withVersions"];
 }
@@ -25,12 +27,12 @@ interface OtherDecision extends Pick<Withdrawn, "cause" | "by" | "isDateUnknown"
 export async function hideFile(
   { edits, history, withdrawals }: HidingServices,
   { collection, hash }: FileName,
-  { isErased, isInMirror = false, ...decision }: OtherDecision,
+  { isErased, isInReview = false, isInMirror = false, ...decision }: OtherDecision,
 ): Promise<boolean> {
   const file = { collection, hash };
   const { isShown, hasBytes, mayCopyElsewhere } = await history.state(file);
   const needsConsent = isInMirror && decision.by === "owner";
-  const needsReview = !needsConsent && (isShown || (hasBytes && isErased));
+  const needsReview = !needsConsent && (isShown || isInReview || (hasBytes && isErased));
   if (needsReview && !mayCopyElsewhere && (await history.isUnreviewed(file))) return false;
   if (needsReview) await edits.write(reviewEdit(file, isErased));
   // A takedown by the staff would erase the file in the next merge.

@@ -92,7 +92,7 @@ export class Trash {
         const name = { collection, hash: key.slice(collection.length + 1) };
         const file = await this.file(name);
         if (file !== undefined) files.push({ ...file, collection: this.#parts.trials.parentOf(collection) });
-        else if ((await this.#parts.history.state(name)).hiddenBy === "quarantined")
+        else if (await this.#parts.history.isInReview(await this.#parts.history.state(name)))
           files.push({ ...name, isAbsent: true });
       }
       after = marks[PAGE - 1]?.key;

@@ -40,7 +40,11 @@ export interface FileWithdrawalNeeds extends ReachNeeds {
   readonly withdrawnPages: Pick<PageWithdrawalService, "previewLoss">;
   readonly trash: Pick<Trash, "file">;
   readonly collectionList: ReachNeeds["collectionList"] & { readonly trashed: CollectionList["trashed"] };
-  readonly withdrawals: Pick<WithdrawalService, "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles" | "reasons">;
+  readonly withdrawals: Pick<
+    WithdrawalService,
+    "withdraw" | "stillHeldIn" | "checkLongest" | "otherFiles" | "reasons"
+  > &
+    Partial<Pick<WithdrawalService, "withdrawnAt">>;
 }
 
 /** @throws {OperationError} if the archive lacks the bytes, so that the file could not be restored */
@@ -177,9 +181,10 @@ export const FILE_OPERATIONS = {
 };
 
 async function checkFileStored(needs: FileWithdrawalNeeds, { collection, hash }: FileName, call: Call): Promise<void> {
-  const isKnown = async () =>
-    (await needs.blobs.blob(collection, hash, call.signal)) ?? needs.trash.file({ collection, hash });
-  if (!call.isLocal) await checkStored(needs, collection, async () => (await isKnown()) !== undefined);
+  const { blobs, withdrawals } = needs;
+  const find = async () =>
+    (await blobs.blob(collection, hash, call.signal)) ?? withdrawals.withdrawnAt?.(collection, hash, call.signal);
+  if (!call.isLocal) await checkStored(needs, collection, async () => (await find()) !== undefined);
 }
 
 /** Adds the shorter versions that go with the file. It has all their captures. */

@@ -136,14 +136,14 @@ export class FeedTracker {
   }
 
   async #removalOf(feed: FeedState, state: KnownFile): Promise<readonly CollectionChange[]> {
-    const { erasureStore } = this.#parts.services;
+    const { history, erasureStore } = this.#parts.services;
     const { hash: file, withdrawal, cause } = state;
     const by = withdrawal?.successor;
     if (by !== undefined)
       return feed.isWithdrawn(file) || feed.replacements.get(file) === by
         ? []
         : [{ type: "file-replacement", file, by }];
-    if (await this.#isInReview(state)) return inReview(withdrawalOf(feed, file, cause));
+    if (await history.isInReview(state)) return inReview(withdrawalOf(feed, file, cause));
     const isConfirmed = feed.isInReview(file) && withdrawal?.by === "archive";
     const [rewrite] = cause === "takedown" ? erasureStore.chainOf(state) : [];
     const rewritten = rewrite && {
@@ -157,11 +157,6 @@ export class FeedTracker {
         ...(rewritten && { rewritten }),
       }),
     );
-  }
-
-  async #isInReview(state: KnownFile | undefined): Promise<boolean> {
-    if (state === undefined || !(state.hasBytes || state.cause === "quarantined")) return false;
-    return this.#parts.services.history.isUnreviewed(state);
   }
 
   /** Holders may still show a replaced file, so it is withdrawn together with any longer version. */
@@ -181,7 +176,8 @@ export class FeedTracker {
     for (const [file, latest] of latestVersions(replacements, replacements.keys())) {
       const state = longer.get(latest);
       const isConfirmed = feed.isInReview(file) && state?.withdrawal?.by === "archive";
-      if (await this.#isInReview(state)) starts.push(...inReview(withdrawalOf(feed, file, state?.hiddenBy)));
+      if (state && (await history.isInReview(state)))
+        starts.push(...inReview(withdrawalOf(feed, file, state?.hiddenBy)));
       else starts.push(...withdrawalOf(feed, file, state?.hiddenBy, isConfirmed));
     }
     const held = await holdings.heldOf(

@@ -132,8 +132,13 @@ export async function applyWithdrawals(
   const { withdrawn } = await mergedFiles(services, collection, all, signal);
   for (const { hash, cause } of withdrawn) {
     signal.throwIfAborted();
-    const isErased = cause !== "trashed" && !feed.isInReview(hash);
-    await hideFile(services, { collection, hash }, { by: FROM_RECORD.by, isDateUnknown: true, cause, isErased });
+    const isInReview = feed.isInReview(hash);
+    const isErased = cause !== "trashed" && !isInReview;
+    await hideFile(
+      services,
+      { collection, hash },
+      { by: FROM_RECORD.by, isDateUnknown: true, cause, isErased, isInReview },
+    );
   }
   await inheritErasures(services, collection, feed, editedAt);
 }
