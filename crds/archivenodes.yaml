@@ -3674,7 +3674,7 @@ spec:
                       reason: FieldValueInvalid
                 ignoreDefaults:
                   type: array
-                  maxItems: 6
+                  maxItems: 7
                   x-kubernetes-list-type: set
                   description: "Values of the chart's `archiveDefaults` that do not apply to this archive. Absent: Each applies, unless the spec has a value of its own."
                   items:
@@ -3686,6 +3686,7 @@ spec:
                       - login
                       - notifications
                       - browser
+                      - networkPolicy
                     maxLength: 13
                     description: A value of the chart's `archiveDefaults`.
                 failover:
@@ -5300,7 +5301,7 @@ spec:
                   description: "Minimum log level. Absent: `info`."
                 networkPolicy:
                   type: object
-                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.
+                  description: The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere or as `from` says, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.
                   properties:
                     mode:
                       type: string
@@ -5309,6 +5310,397 @@ spec:
                         - Disabled
                       maxLength: 8
                       description: "Whether the operator creates one. Absent: `Managed`."
+                    from:
+                      type: object
+                      description: Who may connect. The archive's own pods always may.
+                      properties:
+                        readers:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Sources for the ports 8080 and 8081, such as a Gateway's pods. They may also use 8443. An empty list admits nobody. Absent: Everybody."
+                          items:
+                            type: object
+                            description: As in a NetworkPolicy.
+                            properties:
+                              podSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Pods.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              namespaceSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Namespaces.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              ipBlock:
+                                type: object
+                                required:
+                                  - cidr
+                                description: Addresses.
+                                properties:
+                                  cidr:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 64
+                                    description: Range.
+                                  except:
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: set
+                                    description: Excluded ranges.
+                                    items:
+                                      type: string
+                                      maxLength: 64
+                                      description: Range.
+                        peers:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Sources for the ports 8443 and 8445. Port 8443 also serves pages and the API. An empty list admits nobody. Absent: Everybody."
+                          items:
+                            type: object
+                            description: As in a NetworkPolicy.
+                            properties:
+                              podSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Pods.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              namespaceSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Namespaces.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              ipBlock:
+                                type: object
+                                required:
+                                  - cidr
+                                description: Addresses.
+                                properties:
+                                  cidr:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 64
+                                    description: Range.
+                                  except:
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: set
+                                    description: Excluded ranges.
+                                    items:
+                                      type: string
+                                      maxLength: 64
+                                      description: Range.
+                        metrics:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Sources for the port 9090. An empty list admits nobody. Absent: Everybody."
+                          items:
+                            type: object
+                            description: As in a NetworkPolicy.
+                            properties:
+                              podSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Pods.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              namespaceSelector:
+                                type: object
+                                x-kubernetes-map-type: atomic
+                                description: Namespaces.
+                                properties:
+                                  matchLabels:
+                                    type: object
+                                    maxProperties: 64
+                                    description: Labels that must all be present with these values.
+                                    additionalProperties:
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                      description: Label value.
+                                  matchExpressions:
+                                    type: array
+                                    maxItems: 32
+                                    x-kubernetes-list-type: atomic
+                                    description: Requirements that must all hold.
+                                    items:
+                                      type: object
+                                      required:
+                                        - key
+                                        - operator
+                                      description: One requirement.
+                                      properties:
+                                        key:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: Label key.
+                                        operator:
+                                          type: string
+                                          enum:
+                                            - In
+                                            - NotIn
+                                            - Exists
+                                            - DoesNotExist
+                                          maxLength: 12
+                                          description: How key and values relate.
+                                        values:
+                                          type: array
+                                          maxItems: 64
+                                          x-kubernetes-list-type: set
+                                          description: Values for In and NotIn; none for the others.
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                            pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
+                                            description: Label value.
+                              ipBlock:
+                                type: object
+                                required:
+                                  - cidr
+                                description: Addresses.
+                                properties:
+                                  cidr:
+                                    type: string
+                                    minLength: 1
+                                    maxLength: 64
+                                    description: Range.
+                                  except:
+                                    type: array
+                                    maxItems: 16
+                                    x-kubernetes-list-type: set
+                                    description: Excluded ranges.
+                                    items:
+                                      type: string
+                                      maxLength: 64
+                                      description: Range.
                     extraIngress:
                       type: array
                       maxItems: 8
@@ -6053,6 +6445,7 @@ spec:
                           - login
                           - notifications
                           - browser
+                          - networkPolicy
                         maxLength: 13
                         description: A value of the chart's `archiveDefaults`.
                 replicas:
@@ -6680,6 +7073,9 @@ spec:
                       maxLength: 32
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)(([KMGTPE]i)|[numkMGTPE]|([eE][+-]?[0-9]+))?$
                       description: Size of the files of all collections and the trash, rounded to two digits.
+                    hadFiles:
+                      type: boolean
+                      description: Whether the archive ever had files, so that an empty volume is a loss.
                 backup:
                   type: object
                   description: Backups and restores.

@@ -56,6 +56,8 @@ archiveDefaults:
   notifications: {}
   # `mode: Never` for a cluster without the browser image.
   browser: {}
+  # `from` with `readers`, `peers` and `metrics`: who may connect to the pods. Without a list, everybody may.
+  networkPolicy: {}
 
 upgrade:
   # Archives that get new images or defaults at the same time. The others wait, also while one does not become ready.

@@ -99,6 +99,7 @@ const CASES: Readonly<Record<string, Case>> = {
     after: 6,
   },
   ArchiveNodesStalled: trouble("Stalled", 11),
+  ArchiveNodesUnavailable: trouble("Available", 11),
   ArchiveNodesNotReady: trouble("Ready", 31),
   ArchiveCertificatesInvalid: trouble("CertificateValid", 16),
   ArchiveBackupFailed: trouble("BackupHealthy", 181),

@@ -79,6 +79,17 @@ test("pods follow the demand up to the maximum, and one that is in use stays", a
   await waitUntil("no browser pod", async () => (await present()).length === 0, WAIT);
 });
 
+test("`Never` removes a pod at once, although the archive still holds it", async () => {
+  await world.edit("ArchiveNode", "alpha", { spec: { browser: { mode: "Always" } } });
+  await waitUntil("all of the browser pod", async () => (await present()).length === KINDS.length, WAIT);
+  operator.standIn.overrides.set("alpha-0", () => ({ browsers: { wanted: 1, held: 1 } }));
+  await world.edit("ArchiveNode", "alpha", {
+    spec: { browser: { mode: "Never", maxPods: null, crawlsPerPod: null } },
+  } as never);
+  await waitUntil("no browser pod", async () => (await present()).length === 0, WAIT);
+  operator.standIn.overrides.delete("alpha-0");
+});
+
 test("a missing image breaks only one browser pod, and its archive reports it", async () => {
   const names = ["beta", "gamma", "delta"];
   const podOf = async (name: string) => (await world.get("Pod", `${name}-browser-0`))?.metadata.uid;

@@ -121,6 +121,16 @@ test("a foreign object with a child's name is reported and left unchanged", asyn
   await world.ready("epsilon");
 });
 
+test("an archive does not take over the object of another one", async () => {
+  await world.create("town");
+  await world.ready("town");
+  await world.create("town-read");
+  await world.reason("town-read", "Stalled", "ChildNotOwned");
+  await world.quiet();
+  expect((await world.get("Service", "town-read"))?.metadata.ownerReferences).toMatchObject([{ name: "town" }]);
+  await world.ready("town");
+});
+
 test("scaling up does not restart the first pod, and every pod is polled for its replication state", async () => {
   await world.create("zeta");
   await world.ready("zeta");

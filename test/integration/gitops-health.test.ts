@@ -199,9 +199,11 @@ describe("Flux", { tags: "full" }, () => {
 
   async function withExpressions(kind: string, object: object | undefined): Promise<string> {
     const guide = await readFile(new URL("../../docs/operate/gitops.md", import.meta.url), "utf8");
-    const block = guide.split(/```\w*/).find((part) => part.includes("healthCheckExprs:")) ?? "";
-    const { spec } = parse(block) as { spec: { healthCheckExprs: readonly { kind: string }[] } };
-    const args = spec.healthCheckExprs.filter((one) => one.kind === kind).map((one) => JSON.stringify(one));
+    const expressions = guide
+      .split(/```\w*/)
+      .filter((part) => part.includes("healthCheckExprs:"))
+      .flatMap((block) => (parse(block) as { spec: { healthCheckExprs: { kind: string }[] } }).spec.healthCheckExprs);
+    const args = expressions.filter((one) => one.kind === kind).map((one) => JSON.stringify(one));
     return (JSON.parse(await output(kstatus, args, { input: JSON.stringify(object) })) as { status: string }).status;
   }
 

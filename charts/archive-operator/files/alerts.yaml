@@ -61,6 +61,15 @@ groups:
           description: >-
             kubectl describe archivenode shows the condition Stalled, whose message says what to do.
           runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivenodesstalled
+      - alert: ArchiveNodesUnavailable
+        expr: max by (node) (archivestream_node_trouble{type="Available"}) > 0
+        for: 10m
+        labels: { severity: warning, namespace: '{{ reReplaceAll "/.*" "" $labels.node }}' }
+        annotations:
+          summary: ArchiveNode {{ $labels.node }} accepts no files
+          description: >-
+            No pod is ready, or the primary is away or refuses writes. kubectl describe archivenode shows the condition Available, which names the cause.
+          runbook_url: https://archivestream.github.io/archive-operator/docs/reference/alerts.html#archivenodesunavailable
       - alert: ArchiveNodesNotReady
         expr: max by (node) (archivestream_node_trouble{type="Ready"}) > 0
         for: 30m

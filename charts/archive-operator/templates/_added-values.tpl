@@ -8,7 +8,7 @@ browserImage: { repository: ghcr.io/archivestream/archive-browser, tag: "", dige
 podUser: Image
 outgoingProxy: { url: "", noProxy: [], credentialsSecret: "" }
 additionalCAs: { configMap: "", key: ca.crt }
-archiveDefaults: { resources: {}, storage: {}, backup: {}, login: {}, notifications: {}, browser: {} }
+archiveDefaults: { resources: {}, storage: {}, backup: {}, login: {}, notifications: {}, browser: {}, networkPolicy: {} }
 upgrade: { archivesAtOnce: 5, waves: [], waitingTime: 10m, paused: false }
 leaderElection: { leaseSeconds: 15, renewDeadlineSeconds: 10, retrySeconds: 2 }
 uninstall: { removeFinalizers: true }

@@ -3,11 +3,12 @@ import Type, { type Static, type TSchema } from "typebox";
 import type { DeepReadonly } from "../kind.ts";
 import { enumOf, object, set } from "../schema/structure.ts";
 import { login } from "./login.ts";
+import { networkPolicy } from "./network.ts";
 import { notifications } from "./notifications.ts";
 import { backup, storage } from "./storage.ts";
 import { browser, resources } from "./workload.ts";
 
-const DEFAULT_NAMES = ["resources", "storage", "backup", "login", "notifications", "browser"] as const;
+const DEFAULT_NAMES = ["resources", "storage", "backup", "login", "notifications", "browser", "networkPolicy"] as const;
 
 export const defaultName = enumOf({ description: "A value of the chart's `archiveDefaults`." }, DEFAULT_NAMES);
 
@@ -40,7 +41,15 @@ export const DEFAULT_FIELDS = {
   browser: asValue(Type.Object({ mode: browser.properties.mode }, { description: "When browser pods run." })),
 };
 
-export const ArchiveDefaultsSchema = object({ description: "Defaults of all archives." }, { optional: DEFAULT_FIELDS });
+/** The status leaves it out, because the definition must fit into the annotation of a client-side apply. */
+const defaultSources = asValue(
+  Type.Object({ from: networkPolicy.properties.from }, { description: "Who may connect to the pods." }),
+);
+
+export const ArchiveDefaultsSchema = object(
+  { description: "Defaults of all archives." },
+  { optional: { ...DEFAULT_FIELDS, networkPolicy: defaultSources } },
+);
 
 export type ArchiveDefaults = DeepReadonly<Static<typeof ArchiveDefaultsSchema>>;
 export type DefaultName = (typeof DEFAULT_NAMES)[number];

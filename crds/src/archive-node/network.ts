@@ -43,14 +43,31 @@ const listDocs = (items: string) => ({
 const peersOf = (description: string) => atomicList(listDocs(description), policyPeer, { maxItems: 16 });
 const portsOf = (description: string) => atomicList(listDocs(description), policyPort, { maxItems: 16 });
 
+const sourcesOf = (description: string) =>
+  atomicList({ description: `${description} An empty list admits nobody.`, absent: "Everybody." }, policyPeer, {
+    maxItems: 16,
+  });
+
 export const networkPolicy = object(
   {
     description:
-      "The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.",
+      "The pods' NetworkPolicy. `Managed` allows ingress to ports 8443, 8080, 8081 and 9090 from anywhere or as `from` says, also to 8445 if `endpoint.mtls` opens it, and to 8444 from the operator. It allows egress to DNS, the configured services and proxies, ports 80, 443, 8443 and 8445, and the ports of configured peers. If the spec names a server as `SERVICE.NAMESPACE.svc`, egress to all pods of that namespace is allowed, unless its port is 8443 or 8445. Some ports of Istio are open within the cluster.",
   },
   {
     optional: {
       mode: enumOf({ description: "Whether the operator creates one.", absent: "`Managed`." }, ["Managed", "Disabled"]),
+      from: object(
+        { description: "Who may connect. The archive's own pods always may." },
+        {
+          optional: {
+            readers: sourcesOf(
+              "Sources for the ports 8080 and 8081, such as a Gateway's pods. They may also use 8443.",
+            ),
+            peers: sourcesOf("Sources for the ports 8443 and 8445. Port 8443 also serves pages and the API."),
+            metrics: sourcesOf("Sources for the port 9090."),
+          },
+        },
+      ),
       extraIngress: atomicList(
         { description: "Additional rules." },
         object(

@@ -111,6 +111,7 @@ const storage = object(
       capacity: quantity({ description: "Smallest capacity of the volumes in use, except those of cache replicas." }),
       resizing: boolean({ description: "Whether a volume is growing." }),
       files: quantity({ description: "Size of the files of all collections and the trash, rounded to two digits." }),
+      hadFiles: boolean({ description: "Whether the archive ever had files, so that an empty volume is a loss." }),
     },
   },
 );

@@ -33,7 +33,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
   },
   Ready: {
     meaning:
-      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, Stalled is absent, every pod is ready, the load balancer, if requested, has an address, and BackupHealthy has none of the reasons that gate Ready.",
+      "Available, CertificateValid, TrustSynced, ConfigSynced and StorageReady are all True, Stalled is absent, every pod is ready and has the applied spec (unless `updateStrategy` is `OnDelete` or the archive is suspended), the load balancer, if requested, has an address, and BackupHealthy has none of the reasons that gate Ready.",
     reasons: {
       Pending: READY_PENDING,
       Ready: "The archive is running as specified. Nothing to do.",
@@ -42,6 +42,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       AddressPending:
         "`spec.endpoint.service.type` is LoadBalancer and the Service has no address yet. The archive is reachable inside the cluster. If the cluster has no load balancer controller, choose another type.",
       Starting: "Pods are starting or restarting. Wait; Reconciling reports if it takes too long.",
+      Updating: "Pods still run the previous spec. Wait; Reconciling reports what the rollout waits for.",
       PodsMissing:
         "Reads are served, but by fewer pods than `spec.replicas`. The message names the missing pod and says whether uploads wait for it.",
       NotAvailable: "See the Available condition.",
@@ -91,6 +92,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "The StorageClass does not allow expansion. Set `allowVolumeExpansion: true` on it, or set the old size again.",
       ReleaseTooOld:
         "The image is of a release that is too old for this operator, so its pods could miss restrictions. They are stopped, and the files are kept. Remove `spec.version` and `spec.image`, or set a newer release.",
+      NewSpecFails:
+        "A pod has been failing with a changed spec for a minute. Revert the change, or correct what the message names.",
       ChildNotOwned:
         "An object with a child's name exists and has another owner. Delete or rename it, or rename the ArchiveNode.",
     },
@@ -215,7 +218,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
     },
   },
   StorageReady: {
-    meaning: "Every volume, except those of cache replicas, is bound and has the requested size.",
+    meaning:
+      "Every volume, except those of cache replicas, is bound and has the requested size, and the archive has not lost its data.",
     reasons: {
       Bound: "Nothing to do.",
       LimitReached: "A volume is nearly full and may not grow further. Raise `spec.storage.autoGrow.limit`.",
@@ -224,6 +228,8 @@ export const ARCHIVE_NODE_CONDITIONS = {
         "A claim was deleted while its pod runs. Its files are lost when that pod terminates or restarts. Save them first, as the message says.",
       VolumeLost:
         "The volume of a claim and its data are gone. Restore it, or delete the claim and the pod to start with an empty volume.",
+      StartedEmpty:
+        "The archive had files, and has started on an empty volume. Restore a backup, rebuild it from its mirrors, or accept the loss as the message says.",
       Resizing: "Volumes are growing. Wait.",
       StorageNotExpandable: "See the Stalled condition.",
       StorageShrinkRejected: "See the Stalled condition.",

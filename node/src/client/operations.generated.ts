@@ -511,7 +511,7 @@ export type Operations = {
   /** Start an export of a site or a period as a WACZ file. */
   "wacz-start": { input: { collection: string; site?: string; from?: string; to?: string }; result: string };
   /** End a warning that lasts until an administrator has dealt with it. */
-  "warning-dismiss": { input: { code: "restore-in-doubt" | "identity-replaced" }; result: { isDismissed: boolean } };
+  "warning-dismiss": { input: { code: "restore-in-doubt" | "identity-replaced" | "volume-lost" }; result: { isDismissed: boolean } };
   /** Create a watch, and check it for the first time. */
   "watch-add": { input: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number }; result: { name: string; url?: string; query?: string; collections?: ReadonlyArray<string>; destinations?: ReadonlyArray<string>; pauseMinutes?: number; owner: "operator" | "file" | "peer" | "user" | "group"; checkedMs?: number; sentMs?: number; isWaiting: boolean; problems: ReadonlyArray<string> } };
   /** Check a watch now, and send what its pause allows. */

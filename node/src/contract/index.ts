@@ -25,6 +25,7 @@ export * from "./config/access-token.ts";
 export * from "./config/archived-sites-check.ts";
 export * from "./config/config-schema.ts";
 export * from "./config/exit-codes.ts";
+export * from "./config/masked-network.ts";
 export * from "./config/opensearch.ts";
 export * from "./config/other-archive-names.ts";
 export * from "./config/outgoing-proxy.ts";

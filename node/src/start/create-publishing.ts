@@ -24,6 +24,7 @@ import { ReturningFiles } from "../federation/mirrors/recovery/returning-files.t
 import { RollbackCheck, type RollbackCheckParts } from "../federation/mirrors/recovery/rollback-check.ts";
 import type { Sync } from "../federation/sync/sync.ts";
 import type { LoadedConfig } from "../platform/config/config.ts";
+import type { LastingWarnings } from "../platform/lifecycle/lasting-warnings.ts";
 import type { NodeState } from "../platform/lifecycle/node-state.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import type { NoticeQuery } from "../protocol/collection-messages.ts";
@@ -42,11 +43,12 @@ export interface PublishingParts
   readonly sync: Pick<Sync, "keeping" | "mirrors" | "fetchReported">;
   readonly changes: AuditLogService;
   readonly state: NodeState;
+  readonly lastingWarnings: LastingWarnings;
   readonly logger: Logger;
 }
 
 export function createPublishing(parts: PublishingParts) {
-  const { services, store, identity, peers, changes, state, logger } = parts;
+  const { services, store, identity, peers, changes, state, lastingWarnings, logger } = parts;
   const nodeId = () => identity.keys().nodeId;
   const current = (id: string) => peers.successions.current(id);
   const isTrusted = (id: string) => peers.trust.isNamed(id);
@@ -57,6 +59,7 @@ export function createPublishing(parts: PublishingParts) {
   const hasFeature = (id: string, name: string) => peers.table.get(id)?.signed?.record.features.includes(name) === true;
   const canEnforce = (id: string) => hasFeature(id, MIRROR_RULES_FEATURE);
   const ownIds = () => [nodeId(), ...identity.keys().moves.map((move) => endsOf(move).old)];
+  const isVolumeLost = () => lastingWarnings.causeOf("volume-lost") !== undefined;
   const publisher = new Publisher({
     ownIds,
     loop: parts.loop,
@@ -67,6 +70,13 @@ export function createPublishing(parts: PublishingParts) {
     peers: ofOwner,
     confirmations,
     report: state.reporter("record-not-published"),
+    isVolumeLost,
+  });
+  lastingWarnings.onDismissed(publisher.keysChanged);
+  // It signs no record meanwhile, so one that appears has come back from a holder.
+  store.onChange(() => {
+    if (isVolumeLost() && store.allOwn().length > 0)
+      lastingWarnings.dismiss("volume-lost").catch((err: unknown) => logger.warn({ err }, "cannot end volume-lost"));
   });
   const rollback = new RollbackCheck({ ...parts, ownIds, dataDir: parts.config.dataDir, peers: ofOwner });
   const lostHandovers = new LostHandovers({ ...parts, ownIds, nameOf: peers.names.of });

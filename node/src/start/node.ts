@@ -24,6 +24,7 @@ import { addFeatures } from "./primary/features.ts";
 import { addGroups } from "./primary/groups.ts";
 import { addPeers } from "./primary/peers.ts";
 import { createListeners, type Listeners } from "./primary/routes.ts";
+import { volumeLossCheck } from "./primary/volume-loss.ts";
 import { createPrimaryRecovery, replicasOf } from "./primary-recovery.ts";
 import type { Role } from "./role.ts";
 import type { Node } from "./running-node.ts";
@@ -120,6 +121,13 @@ export async function createNode(loaded: Role, nodeLogger: Logger): Promise<Node
   // These parts bring stored state up to date. They follow the recovery, because they need the complete journal.
   const updateStoredState = [
     loaded.assigned && new Absence({ dataDir: config.dataDir, member: "primary", state, logger }),
+    volumeLossCheck({
+      dataDir: config.dataDir,
+      // The document of another archive, as on a cloned volume, says nothing about this one.
+      hadFiles: () =>
+        identity.federation.current?.node === config.name && identity.federation.current.hadFiles === true,
+      lastingWarnings: base.lastingWarnings,
+    }),
     archive.collectionHistory,
     node.peerObjects,
     checkpointAdoption(config.dataDir, logger),

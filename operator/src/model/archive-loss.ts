@@ -19,6 +19,10 @@ export function lossOf(node: Pick<ArchiveNode, "metadata" | "status"> | undefine
     return { lacksFiles: false, message };
   }
   const lacksFiles = backupReason(node.status) === "NotContinued";
+  if (!lacksFiles && node.status?.conditions?.some(({ reason }) => reason === "StartedEmpty")) {
+    const message = `ArchiveNode ${keyText(node.metadata)} has started on an empty volume (see its condition StorageReady)`;
+    return { lacksFiles: true, message };
+  }
   const lacking = [node.status?.backup?.missingKey && "the identity key", lacksFiles && "files"].filter(Boolean);
   if (lacking.length === 0) return undefined;
   const message = `ArchiveNode ${keyText(node.metadata)} lacks ${lacking.join(" and ")} of its backups (see its condition BackupHealthy)`;

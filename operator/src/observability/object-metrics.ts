@@ -116,6 +116,7 @@ function peerLabels(peer: FederationPeer): { origin: string; admission: string; 
 /** The conditions that alerts use, and what indicates a problem in each. */
 const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> = {
   Ready: ["False", "Unknown"],
+  Available: ["False"],
   Stalled: ["True"],
   CertificateValid: ["False"],
   BackupHealthy: ["False"],
@@ -133,6 +134,7 @@ const UNHEALTHY_STATUSES: Readonly<Partial<Record<string, readonly string[]>>> =
 function isUnhealthy({ type, status, reason }: ConditionSummary): boolean {
   // Read replicas that are copying files catch up without intervention.
   if (type === "ReplicasSynced" && reason !== "NotFollowing") return false;
+  if (type === "Available" && reason === "PrimaryUnreachable") return true;
   return UNHEALTHY_STATUSES[type]?.includes(status) === true;
 }
 

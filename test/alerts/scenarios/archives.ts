@@ -43,6 +43,7 @@ export const ARCHIVE_FAULTS: Scenarios = {
   },
 
   ArchiveDown: stoppedPod,
+  ArchiveNodesUnavailable: stoppedPod,
   ArchiveNodesNotReady: stoppedPod,
 
   ArchiveHttpErrors: async ({ alert, place }) => {

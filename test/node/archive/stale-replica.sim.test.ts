@@ -39,7 +39,7 @@ async function stoppedArchive(cleanUp: AsyncDisposableStack) {
   return { archive, zero, one };
 }
 
-test("after a long absence it stays ready, and refuses readers through restarts until it has caught up", async () => {
+test("after a long absence it is not ready, and refuses readers through restarts until it has caught up", async () => {
   await using cleanUp = new AsyncDisposableStack();
   const { zero, one } = await stoppedArchive(cleanUp);
   await world.skip("6m");
@@ -64,7 +64,7 @@ test("after a long absence it stays ready, and refuses readers through restarts 
   }
   expect((await fetch(`${one.webUrl}/default/2030/${hidden}`)).status).toBe(503);
   expect(await statusAtSiteHost(one)).toBe(503);
-  expect((await getFrom(one.place.node, "/readyz")).status).toBe(200);
+  expect((await getFrom(one.place.node, "/readyz")).status).toBe(503);
   await one.until("to report it", ({ problems }) => problems?.some(({ code }) => code === "replica-stale") === true);
 
   await world.pass("60s");

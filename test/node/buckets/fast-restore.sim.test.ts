@@ -264,7 +264,7 @@ test.each(["an empty volume", "the running archive"])(
   },
 );
 
-test("a rollback of the volume keeps and lists a deleted file that was uploaded again, but not one taken down", async () => {
+test("a rollback of the volume keeps the objects of erased files until a person decides", async () => {
   await using stack = new AsyncDisposableStack();
   const { archive, place, lose, keys, unknown } = await backedUp(stack);
   await archive.declare({ name: "letters", access: "Private" });
@@ -278,7 +278,12 @@ test("a rollback of the volume keeps and lists a deleted file that was uploaded 
   await lose({ config: { restoreFrom: undefined }, meanwhile: () => cp(copy, place.dataDir, { recursive: true }) });
   await world.pass("70s");
   expect(await archive.shows("default", moss.urls[0])).toBe(false);
-  expect(await unknown()).toEqual([moss.sha256]);
+  const inReview = (await place.ask("trash-list", {})).filter(({ isUnreviewed }) => isUnreviewed);
+  expect([inReview.map(({ hash }) => hash).sort(), await unknown()]).toEqual([[fern.sha256, moss.sha256].sort(), []]);
+  await place.ask("trash-erase-file", { collection: "default", hash: fern.sha256 });
+  await place.ask("trash-restore-file", { collection: "default", hash: moss.sha256 });
+  await world.pass("70s");
   expect(await keys(`warcs/${archive.id}/${fern.sha256}`)).toEqual([]);
-  expect(await place.ask("unknown-files-import", {})).toMatchObject({ imported: 1 });
+  expect(await keys(`warcs/${archive.id}/${moss.sha256}`)).toHaveLength(1);
+  expect(await archive.shows("default", moss.urls[0])).toBe(true);
 });

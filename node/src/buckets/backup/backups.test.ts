@@ -37,6 +37,7 @@ function backupsIn(dataDir: string, parts: Partial<BackupsParts>) {
     config: { dataDir, backup: { destination: dataDir } } as NodeConfig,
     secrets: new SecretStore(dataDir, () => []),
     survey: undefined as never,
+    lastingWarnings: { dismiss: async () => false },
     history: { erasedElsewhere: async () => [] },
     journalFixity: { requireIntact: async () => {}, onIntact: () => {} },
     collectionList: { declared: () => [] },

@@ -17,6 +17,7 @@ import { dataFiles } from "../../platform/config/data-files.ts";
 import { readIfExists, writeDurably } from "../../platform/files/durable-file.ts";
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import type { Component } from "../../platform/lifecycle/component.ts";
+import type { LastingWarnings } from "../../platform/lifecycle/lasting-warnings.ts";
 import type { NodeState, Report } from "../../platform/lifecycle/node-state.ts";
 import { isCausedBy } from "../../platform/lifecycle/unless-aborted.ts";
 import { Semaphore } from "../../platform/limits/semaphore.ts";
@@ -43,6 +44,7 @@ export interface BackupsParts {
   readonly stored: ArchiveServices["stored"];
   readonly collectionList: Pick<ArchiveServices["collectionList"], "declared">;
   readonly history: Pick<ArchiveServices["history"], "erasedElsewhere">;
+  readonly lastingWarnings: Pick<LastingWarnings, "dismiss">;
   readonly secrets: SecretStore;
   readonly survey: Survey;
   readonly journalFixity: Pick<ArchiveServices["journalFixity"], "requireIntact" | "onIntact">;
@@ -499,6 +501,8 @@ async function attempt(
       },
       signal,
     );
+    // Whoever supersedes a backup has accepted the loss of its files.
+    if (run.supersede?.length) await parts.lastingWarnings.dismiss("volume-lost");
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
     logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
     if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)

@@ -49,7 +49,7 @@ export type RestoreProgress = Omit<RestoreReport, "request" | "state">;
 export interface RestoreMissingParts extends Omit<RestoreRequest, "request">, RestoreTarget {
   readonly from: BackupLocation;
   readonly secrets: SecretStore;
-  readonly lastingWarnings: Pick<LastingWarnings, "raise">;
+  readonly lastingWarnings: Pick<LastingWarnings, "raise" | "dismiss">;
   readonly own: ArchiveIdentity;
   /** The node id of the archive, and its former ones. */
   readonly ownIds: readonly string[];
@@ -127,6 +127,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     parts.onProgress(progress);
   });
   await reportTakedowns(parts.services, { from: parts.from, archive: backup.archive, files: takedowns }, signal);
+  await parts.lastingWarnings.dismiss("volume-lost");
   const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
   const messages = [doubt, progress.message, secretsProblem, locked].filter((message) => message !== undefined);
   if (messages.length === 0) return progress;

@@ -211,6 +211,8 @@ export const AdminStatusSchema = Type.Object({
    * added or removed. Absent until the first count has ended, and on read replicas.
    */
   stored: Type.Optional(Type.Object({ files: Type.Integer({ minimum: 0 }), bytes: Type.Integer({ minimum: 0 }) })),
+  /** The problem `volume-lost`, which `problems` lists only after a delay. */
+  isVolumeLost: Type.Optional(Type.Boolean()),
   /** Size of the file system with the data folder. Present only while it is nearly full. */
   lowVolumeBytes: Type.Optional(Type.Integer({ minimum: 0 })),
 });

@@ -79,6 +79,11 @@ export const PROBLEM_KINDS = {
     "the bucket or folder has files that the archive lacks",
     "Import or dismiss them.",
   ),
+  "volume-lost": error(
+    "storage",
+    "the archive had files, and has started on an empty volume",
+    "Restore a backup or rebuild it from mirrors, or dismiss this to go on without the files and takedowns.",
+  ),
   "files-lost": error("storage", "the archive lacks files that it once had", "Upload or restore them."),
 
   "collection-undeclared": error("collections", "files are in no declared collection", "Declare the collection."),

@@ -317,6 +317,8 @@ export const FederationDocumentSchema = Type.Object({
   takenOver: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 4000 })),
   /** Absent until the first promotion, unless the primary has a successor. */
   primary: Type.Optional(PrimaryAssignmentSchema),
+  /** The archive has had files, so a primary without any has lost its volume. */
+  hadFiles: Type.Optional(Type.Boolean()),
   /** The volume claims of pods that a scale-down has removed. They keep what is erased meanwhile. */
   spareVolumes: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 253 }), { maxItems: 64 })),
   /** The names of all pods that the archive should have. A restriction waits for each of them. */

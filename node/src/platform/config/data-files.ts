@@ -121,6 +121,16 @@ export const FILE_STATES = {
     keep: "progress",
     contents: "the warning `restore-in-doubt`, until it is dismissed",
   }),
+  volumeLost: defineState({
+    file: "volume-lost.txt",
+    keep: "progress",
+    contents: "the problem `volume-lost`, until a restore or a dismissal ends it",
+  }),
+  foundEmpty: defineState({
+    file: "found-empty.txt",
+    keep: "progress",
+    contents: "when an archive that had files started without any",
+  }),
   lacking: defineState({
     file: "lacking-files.txt",
     keep: "progress",

@@ -7,7 +7,7 @@ import { dataFiles } from "../config/data-files.ts";
 import { readIfExists, writeDurably } from "../files/durable-file.ts";
 import type { NodeState } from "./node-state.ts";
 
-export const LASTING_CODES = ["restore-in-doubt", "identity-replaced"] as const;
+export const LASTING_CODES = ["restore-in-doubt", "identity-replaced", "volume-lost"] as const;
 type LastingCode = (typeof LASTING_CODES)[number];
 
 export interface LastingWarnings {
@@ -15,12 +15,18 @@ export interface LastingWarnings {
   readonly raise: (code: LastingCode, cause: string) => Promise<void>;
   /** @returns false if there was no such warning */
   readonly dismiss: (code: LastingCode) => Promise<boolean>;
+  readonly onDismissed: (listener: () => void) => void;
 }
 
 export async function openLastingWarnings(dataDir: string, state?: Pick<NodeState, "check">): Promise<LastingWarnings> {
-  const { restoreInDoubt, identityReplaced } = dataFiles(dataDir);
-  const files = { "restore-in-doubt": restoreInDoubt, "identity-replaced": identityReplaced };
+  const { restoreInDoubt, identityReplaced, volumeLost } = dataFiles(dataDir);
+  const files = {
+    "restore-in-doubt": restoreInDoubt,
+    "identity-replaced": identityReplaced,
+    "volume-lost": volumeLost,
+  };
   const causes = new Map<LastingCode, string>();
+  const listeners: (() => void)[] = [];
   for (const code of LASTING_CODES) {
     const cause = await readIfExists(files[code]);
     if (cause !== undefined) causes.set(code, cause);
@@ -34,7 +40,10 @@ export async function openLastingWarnings(dataDir: string, state?: Pick<NodeStat
     },
     dismiss: async (code) => {
       await rm(files[code], { force: true });
-      return causes.delete(code);
+      if (!causes.delete(code)) return false;
+      for (const listener of listeners) listener();
+      return true;
     },
+    onDismissed: (listener) => void listeners.push(listener),
   };
 }

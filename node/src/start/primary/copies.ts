@@ -54,8 +54,15 @@ export function addCopies(node: WithGroups) {
   const fixity = createFixityPass({ ...node, services: { stored: buckets.withObjects } }, "primary");
 
   const syncMetrics = createSyncMetrics(registry);
+  const { lastingWarnings } = node;
+  const isVolumeLost = () => lastingWarnings.causeOf("volume-lost") !== undefined;
   const sync = createSync({
-    ...{ presentId, config, federation, logger },
+    ...{ presentId, config, logger },
+    federation: () => {
+      const current = federation();
+      if (current === undefined || !isVolumeLost()) return current;
+      return { ...current, policies: current.policies.filter(({ restores }) => restores === true) };
+    },
     archive: services,
     calls: peers.links,
     onReachable: peers.onReachable,
@@ -74,6 +81,7 @@ export function addCopies(node: WithGroups) {
     hasMirrors: (name): boolean => publishing.holders.known(name).length > 0,
     onSettingsChange: (listener) => {
       peers.successions.onChange(listener);
+      lastingWarnings.onDismissed(listener);
       services.settings.onChange("collections", listener);
     },
     fromBucket: buckets.recover,
@@ -138,7 +146,7 @@ export function addCopies(node: WithGroups) {
     backups: buckets.backupSource,
     loop,
     ...{ config, services, identity, peers, sync, changes, state, logger },
-    ...{ rejoinGroups, undecidedMembers, isCutOff },
+    ...{ rejoinGroups, undecidedMembers, isCutOff, lastingWarnings },
     store: records,
     peerEditor: node.federation.peers,
     identify: node.federation.identify,

@@ -45,6 +45,7 @@ export function createReports(node: WithFeatures, recovery: ReturnType<typeof cr
       isMirrored: ownsMirroredCollections(services.collectionList, node.records),
       hasGroups: settings.list("groups").length > 0,
       ...sync.damaged.status,
+      ...(node.lastingWarnings.causeOf("volume-lost") !== undefined && { isVolumeLost: true }),
       ...node.features.sources.status(),
       ...(loaded.member === undefined ? {} : { member: loaded.member }),
       ...(recovery.left === undefined ? {} : { takingBack: recovery.left }),

@@ -5,7 +5,7 @@ import { type ObservedState, primaryResponse } from "./observed.ts";
 import { maxBrowserPods } from "./resources/browser.ts";
 
 export function withBrowserScale(node: EffectiveNode, observed: ObservedState): EffectiveNode {
-  if (node.replicas === 0) return { ...node, browserScale: { pods: 0, offered: 0 } };
+  if (node.replicas === 0 || maxBrowserPods(node) === 0) return { ...node, browserScale: { pods: 0, offered: 0 } };
   const running = observed.browser?.statefulSet?.specReplicas ?? 0;
   // Without a report, as after a restart of the operator, every pod may be in use.
   const demand = primaryResponse(node, observed)?.status.browsers ?? { wanted: running, held: running };

@@ -11,7 +11,7 @@ type Storage = NonNullable<ArchiveDefaults["storage"]>;
 /** The defaults that can change while an archive exists. */
 export type LiveDefaults = Omit<ArchiveDefaults, "storage">;
 
-const LIVE_DEFAULTS = ["resources", "backup", "login", "notifications", "browser"] as const;
+const LIVE_DEFAULTS = ["resources", "backup", "login", "notifications", "browser", "networkPolicy"] as const;
 
 export interface Defaulted {
   readonly spec: Spec;
@@ -26,7 +26,9 @@ export type DefaultedNode = ArchiveNode & Partial<Pick<Defaulted, "fromDefaults"
  * gives no roles at the archive's own provider, and deletes no backups in its own bucket.
  */
 export function inheritedNames(spec: Spec): readonly (keyof LiveDefaults)[] {
-  const hasOwn = (name: keyof LiveDefaults) => (name === "backup" ? hasBackups(spec) : spec[name] !== undefined);
+  // A further rule of its own must not open an archive to everybody.
+  const own = { ...spec, backup: hasBackups(spec) || undefined, networkPolicy: spec.networkPolicy?.from };
+  const hasOwn = (name: keyof LiveDefaults) => own[name] !== undefined;
   return LIVE_DEFAULTS.filter((name) => !hasOwn(name) && spec.ignoreDefaults?.includes(name) !== true);
 }
 
@@ -82,6 +84,7 @@ export function inheritedSecrets(spec: Spec, defaults: LiveDefaults): readonly s
     login: [login?.secretRef],
     notifications: [webhook?.secretRef, email?.secretRef],
     browser: [],
+    networkPolicy: [],
   };
   return inheritedNames(spec).flatMap((name) => references[name].flatMap((reference) => reference?.name ?? []));
 }

@@ -57,6 +57,7 @@ export interface IssueContext {
   readonly requests?: BackupRequests | undefined;
   /** See `FederationDocument`. */
   readonly spareVolumes?: readonly string[];
+  readonly hadFiles?: boolean | undefined;
   readonly now: Date;
 }
 
@@ -216,6 +217,7 @@ function federationOf(context: IssueContext): Omit<FederationDocument, keyof Iss
     ...assignmentOf(node),
     members: podsOf(node),
     ...spare,
+    ...(context.hadFiles === true && { hadFiles: true }),
     ...(requests && { requests }),
   };
 }

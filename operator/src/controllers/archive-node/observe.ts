@@ -50,17 +50,18 @@ export function observe(node: ArchiveNode, caches: Caches, facts: FactBoard): Ob
   const claims = caches.claims.numbered({ namespace, name: `${DATA_VOLUME}-${name}` });
   const needed = Math.max(1, promotablePods(node.spec));
   const pods = caches.pods.numbered({ namespace, name });
+  const known = nodeFacts(facts, keyText({ namespace, name }));
   return {
     statefulSet: statefulSet === undefined ? undefined : observedStatefulSet(statefulSet),
     claims: claims.flatMap((claim) => observedClaim(claim, ordinalOf(claim) >= needed)),
     leavingClaims: claims.flatMap(leavingClaim),
-    pods: pods.flatMap((pod) => observedPod(pod, ARCHIVE)),
+    pods: pods.flatMap((pod) => observedPod(pod, ARCHIVE)).map((pod) => readyIfStale(pod, known)),
     leavingPods: pods.flatMap(leavingPod),
     browser: observedBrowser({ namespace, name }, caches),
     readers: hasFileStore(node.spec) ? observedReaders({ namespace, name }, caches) : undefined,
     balancerHosts: balancerHosts(caches.services.get({ namespace, name: childNames(name).service })),
     httpRoute: observedRoute(caches.of("HTTPRoute")?.get({ namespace, name: childNames(name).service })),
-    facts: nodeFacts(facts, keyText({ namespace, name })),
+    facts: known,
     recoveryKeyInCluster: caches.secrets.get({ namespace, name: childNames(name).recovery }) !== undefined,
     optionalKinds: new Set(OPTIONAL_KINDS.filter((kind) => caches.of(kind)?.isServed === true)),
   };
@@ -193,6 +194,15 @@ function observedClaim(object: ClaimObject, isSpare: boolean): ObservedClaim[] {
 
 function leavingClaim({ metadata, spec }: ClaimObject): LeavingClaim[] {
   return metadata.deletionTimestamp === undefined ? [] : [{ name: metadata.name, volume: spec.volumeName }];
+}
+
+/** A stale replica fails its probe so that it gets no readers. It can still be promoted, and holds up no rollout. */
+export function readyIfStale(pod: ObservedPod, { pods }: NodeFacts): ObservedPod {
+  const report = pods.get(pod.name);
+  if (pod.ready || pod.isMachineDown || report?.state !== "answered" || report.podUid !== pod.uid) return pod;
+  const { phase, problems = [] } = report.status;
+  const has = (wanted: string) => problems.some(({ code }) => code === wanted);
+  return phase === "Serving" && has("replica-stale") && !has("replica-outdated") ? { ...pod, ready: true } : pod;
 }
 
 function observedPod({ metadata, spec, status = {} }: PodObject, program: Program): ObservedPod[] {

@@ -491,6 +491,7 @@ function issueContext(deps: Deps, { object, node, observed, peering, now }: Peer
     stored: storedDocuments(object, deps.caches, nodeFacts(deps.facts, keyText(node))),
     federation: peering.federation,
     requests: openRequests(object),
+    hadFiles: object.status?.storage?.hadFiles,
     spareVolumes: observed.claims.flatMap(({ name, isSpare, bound }) => (isSpare && bound ? name : [])),
   };
 }

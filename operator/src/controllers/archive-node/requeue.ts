@@ -1,4 +1,5 @@
 /** When an ArchiveNode is reconciled again if no event arrives. Pure. */
+
 import type { ArchiveNodeStatus } from "@archivestream/crds";
 import { isOverQuota, isQuotaRefusal } from "@archivestream/kube-runtime/client/api-errors.ts";
 import { TerminalError } from "@archivestream/kube-runtime/runtime/reconciler.ts";
@@ -9,6 +10,7 @@ import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { CLAIM_RECHECK_MS } from "./references/source-claims.ts";
 import type { RolloutStep } from "./rollout/pod-order.ts";
 import type { Blocked } from "./status/blocked.ts";
+import { KEEPS_FAILING_MS } from "./status/rollout-wait.ts";
 import { TAKES_LONG_MS } from "./status/status.ts";
 import type { VolumeGrowth } from "./volumes/volume-growth.ts";
 
@@ -74,7 +76,10 @@ const MISSING_RECHECK_MS = 2_000;
 
 /** No event fires when something takes too long, so the reconciler requeues itself. */
 function recheckMs({ conditions = [] }: ArchiveNodeStatus, observed: ObservedState, now: Date): number {
-  const isInProgress = conditions.some(({ reason }) => reason === "Progressing");
+  const mayKeepFailing = observed.pods.some(
+    ({ problem, createdAt }) => problem !== "" && now.getTime() - Date.parse(createdAt) < KEEPS_FAILING_MS,
+  );
+  const isInProgress = mayKeepFailing || conditions.some(({ reason }) => reason === "Progressing");
   const since = conditions.find(({ type, status }) => type === "Available" && status === "False")?.lastTransitionTime;
   const { pods, statefulSet } = observed;
   const mayBeRefused = pods.length === 0 && (statefulSet === undefined || !isUnprocessed(statefulSet));

@@ -64,6 +64,8 @@ export interface PublisherParts extends TrackerParts {
     Pick<ArchiveServices, "settings" | "collectionList" | "withdrawnPages" | "mirrorStates">;
   readonly confirmations: Pick<Confirmations, "of" | "editsToKeep">;
   readonly store: RecordStore;
+  /** A first record would then remove every file. */
+  readonly isVolumeLost?: () => boolean;
   readonly keys: () => Pick<NodeKeys, "nodeId" | "serviceKey" | "delegation">;
   /** This node's id, then its former ones. */
   readonly ownIds: () => readonly string[];
@@ -370,6 +372,7 @@ export class Publisher implements Component {
     const { collectionList } = this.#parts.services;
     const entry = collectionList.withTrashed().find((one) => one.name === name);
     const isSignedOver = collectionList.handovers.of(name).offer?.signed !== undefined;
+    if (last === undefined && this.#parts.isVolumeLost?.()) return undefined;
     if (entry === undefined) return last === undefined || isSignedOver ? undefined : undeclaredEntry(last);
     if (entry.mirror === undefined) return entry;
     return last !== undefined && isSignedOver ? relayedEntry(entry, last) : undefined;

@@ -1852,6 +1852,11 @@ export interface Texts {
         readonly happened: string;
         readonly follows: string;
       };
+      readonly "volume-lost": {
+        readonly subject: string;
+        readonly happened: string;
+        readonly follows: string;
+      };
       readonly "identity-replaced": {
         readonly subject: string;
         readonly happened: string;

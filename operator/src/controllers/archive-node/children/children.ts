@@ -63,6 +63,8 @@ export class Children {
     // The API server would let us apply it, because the fields of a former child are ours too. With a StatefulSet the
     // new archive would get pods on a volume that is being deleted.
     if (known !== undefined && isOfFormerNode(known, child)) throw new FormerChildError(child);
+    // It would let us apply that of another ArchiveNode too, such as the Service `town-read` of `town`.
+    if (known !== undefined && controllerOf(known) !== undefined) throw notOwnedError(known, child);
     return this.#applyNew(child, signal);
   }
 

@@ -2,15 +2,33 @@
  * The rules that `spec.networkPolicy` adds. Kubernetes reads an empty list in a rule as everything, so such a rule is
  * left out. Pure.
  */
+
 import type { ArchiveNode } from "@archivestream/crds";
+import { maskedNetwork } from "@archivestream/node/contract";
 
 type Spec = Pick<ArchiveNode["spec"], "networkPolicy">;
+type Peer = { readonly ipBlock?: { readonly cidr: string; readonly except?: readonly string[] } };
 
 const FIELDS = ["extraIngress", "extraEgress"] as const;
 
 export function extraRules({ networkPolicy }: Spec, field: (typeof FIELDS)[number]): readonly object[] {
-  const rules: readonly object[] = networkPolicy?.[field] ?? [];
-  return rules.filter((rule) => emptyListOf(rule) === undefined);
+  const rules: readonly { readonly from?: readonly Peer[]; readonly to?: readonly Peer[] }[] =
+    networkPolicy?.[field] ?? [];
+  return rules
+    .filter((rule) => emptyListOf(rule) === undefined)
+    .map(({ from, to, ...rule }) => ({
+      ...rule,
+      ...(from && { from: maskedPeers(from) }),
+      ...(to && { to: maskedPeers(to) }),
+    }));
+}
+
+export function maskedPeers(peers: readonly Peer[]): readonly Peer[] {
+  return peers.map(({ ipBlock, ...peer }) => {
+    if (ipBlock === undefined) return peer;
+    const except = ipBlock.except?.map(maskedNetwork);
+    return { ...peer, ipBlock: { cidr: maskedNetwork(ipBlock.cidr), ...(except && { except }) } };
+  });
 }
 
 /** A message for each rule that is left out. */

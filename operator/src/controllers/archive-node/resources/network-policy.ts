@@ -2,19 +2,25 @@
  * The NetworkPolicy of a node's pods. This is defence in depth: the node itself decides which addresses it may connect
  * to.
  */
-import { BROWSER_PORT, PORTS, type PortName } from "@archivestream/node/contract";
+import { BROWSER_PORT, maskedNetwork, PORTS, type PortName } from "@archivestream/node/contract";
 import { type CalledServer, calledServer, serviceNamespace } from "../../../cluster/called-server.ts";
 import { childNames } from "../../../cluster/names.ts";
 import { browserPodSelector, type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode, OperatorSettings } from "../effective.ts";
 import { allowedServers } from "./allow-in-browser.ts";
 import { hasBrowser } from "./browser.ts";
-import { extraRules } from "./extra-rules.ts";
+import { extraRules, maskedPeers } from "./extra-rules.ts";
 import { enabledOpenSearch } from "./node-config.ts";
 import { openPorts } from "./ports.ts";
 import { MESH_EGRESS, meshIngress } from "./service-mesh.ts";
 
 const OPEN_PORTS: readonly PortName[] = ["federation", "mtls", "web", "replay", "metrics"];
+/** The ports that a list of sources closes for all others. Named readers may also use `federation`, which has HTTPS. */
+const CLIENTS = [
+  { list: "peers", closes: ["federation", "mtls"], opens: [] },
+  { list: "readers", closes: ["web", "replay"], opens: ["federation"] },
+  { list: "metrics", closes: ["metrics"], opens: [] },
+] as const;
 const HTTPS = 443;
 const HTTP = 80;
 /** The port of the Service, and that of its pods on OpenShift: many network plug-ins filter on the pod's port. */
@@ -35,7 +41,7 @@ export function networkPolicy(
       podSelector: { matchLabels: podSelector(node.name) },
       policyTypes: ["Ingress", "Egress"],
       ingress: [
-        { ports: openPorts(node, OPEN_PORTS).map(({ port }) => tcp(port)) },
+        ...clientRules(node),
         { ports: [tcp(PORTS.admin)], from: [operatorPods(settings)] },
         ...meshIngress(node, operatorPods(settings)),
         ...extraRules(node.spec, "extraIngress"),
@@ -51,6 +57,23 @@ export function networkPolicy(
       ],
     },
   };
+}
+
+/** Kubernetes reads an empty list of sources or ports as everything, so no rule has one. */
+function clientRules(node: EffectiveNode): readonly object[] {
+  const sources = node.spec.networkPolicy?.from ?? {};
+  const portsOf = (names: readonly PortName[]) => openPorts(node, names).map(({ port }) => tcp(port));
+  const limited = CLIENTS.filter(({ list }) => sources[list] !== undefined);
+  const closed = new Set<PortName>(limited.flatMap(({ closes }) => closes));
+  const rules = [
+    { ports: portsOf(OPEN_PORTS.filter((name) => !closed.has(name))) },
+    { ports: portsOf([...closed]), from: [{ podSelector: { matchLabels: podSelector(node.name) } }] },
+    ...limited.map(({ list, closes, opens }) => ({
+      ports: portsOf([...closes, ...opens]),
+      from: maskedPeers(sources[list] ?? []),
+    })),
+  ];
+  return rules.filter((rule) => Object.values(rule).every(({ length }) => length > 0));
 }
 
 /**
@@ -77,7 +100,7 @@ function servicePods(node: EffectiveNode, servers: readonly CalledServer[]): rea
 /** The seeds of Crawls open no port, because their authors may not change the archive. */
 function crawledNetworks({ spec }: EffectiveNode): readonly object[] {
   const networks = (spec.allowInCrawls?.networks ?? []).filter(isCidr);
-  return networks.length === 0 ? [] : [{ to: networks.map((cidr) => ({ ipBlock: { cidr } })) }];
+  return networks.length === 0 ? [] : [{ to: networks.map((cidr) => ({ ipBlock: { cidr: maskedNetwork(cidr) } })) }];
 }
 
 /** The schema admits addresses that the API server would refuse here, together with the whole policy. */

@@ -1,6 +1,6 @@
 /** The Services of a node (headless for pod names, for clients and peers, and for reads), and its ServiceMonitor. */
 import { LABELS } from "@archivestream/crds";
-import type { PortName } from "@archivestream/node/contract";
+import { maskedNetwork, type PortName } from "@archivestream/node/contract";
 import { childNames } from "../../../cluster/names.ts";
 import { type Child, childMetadata, podSelector } from "../../../cluster/ownership.ts";
 import { primaryPod } from "../../../model/primary-record.ts";
@@ -49,7 +49,8 @@ export function headlessService(node: EffectiveNode): Child {
 export function clientService(node: EffectiveNode): Child {
   const wanted = node.spec.endpoint?.service;
   const metadata = childMetadata(node, childNames(node.name).service);
-  const { externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } = wanted ?? {};
+  const { externalTrafficPolicy, loadBalancerClass } = wanted ?? {};
+  const loadBalancerSourceRanges = wanted?.loadBalancerSourceRanges?.map(maskedNetwork);
   return {
     apiVersion: "v1",
     kind: "Service",

@@ -32,7 +32,7 @@ interface AvailableInput {
 }
 
 /** Reported by `Available` and `Ready` for starting pods. */
-const STARTING_REASONS: ReadonlySet<string> = new Set(["PodsStarting", "Starting"]);
+const STARTING_REASONS: ReadonlySet<string> = new Set(["PodsStarting", "Starting", "Updating"]);
 
 /** The kubelet needs a few seconds beyond the pod's termination grace period. */
 const OVERDUE_MS = 15_000;

@@ -28,7 +28,7 @@ import { exportCondition } from "./identity-export-condition.ts";
 import type { Peering } from "./peering.ts";
 import { problemsCondition } from "./problems-condition.ts";
 import { replicasCondition } from "./replicas-condition.ts";
-import { availableInRollout } from "./rollout-wait.ts";
+import { availableInRollout, failingSpec } from "./rollout-wait.ts";
 import { withoutLapsed } from "./silent-pods.ts";
 import { sourceConditions } from "./sources.ts";
 import { damageCondition, shrinkMessage, storageCondition } from "./storage-conditions.ts";
@@ -51,6 +51,9 @@ export interface ConditionInput extends SyncInput {
   readonly backup?: BackupFinding | undefined;
   /** A pod of the archive has responded at least once. */
   readonly hasStartedBefore?: boolean;
+  /** Digest of the pods that this reconcile has applied, or would have if it did not keep those of another release. */
+  readonly podsHash?: string | undefined;
+  readonly keepsPods?: boolean;
   readonly promotion?: PromotionStep | undefined;
   readonly podRollout?: RolloutStep | undefined;
   /** The value currently stored in the status. */
@@ -72,7 +75,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     certificateCondition(input),
     trustCondition(input),
     configCondition(input),
-    storageCondition(input),
+    storageCondition(input, before),
     input.peering?.reachable,
     objectStoreCondition(input),
     ...redisConditions(input),
@@ -88,7 +91,7 @@ export function decideConditions(input: ConditionInput, before: readonly Conditi
     promotedCondition(input),
     input.peering?.restored,
     input.peering?.discoveryLimited,
-    stalledCondition(input),
+    stalledCondition(input) ?? failingSpec(input, before),
     input.node.spec.suspend ? suspendedCondition() : undefined,
   ];
   return withoutLapsed(

@@ -1,9 +1,9 @@
 /** Says in the conditions what the replacement of an archive's pods waits for, and how to go on. Pure. */
-import { REVERT, withFirstStep } from "@archivestream/crds";
+import { type Condition, REVERT, withFirstStep } from "@archivestream/crds";
 import type { EffectiveNode } from "../effective.ts";
 import type { ObservedPod, ObservedState } from "../observed.ts";
 import type { RolloutStep, RolloutWait } from "../rollout/pod-order.ts";
-import type { Decision } from "./verdict.ts";
+import { type Decision, verdict } from "./verdict.ts";
 
 interface Input {
   readonly podRollout?: RolloutStep | undefined;
@@ -21,12 +21,34 @@ interface ChangeInput extends Input {
  * @returns undefined if no pod does, as in a first installation, which has nothing to revert
  */
 export function failedChangeText(input: ChangeInput): string | undefined {
-  const wait = input.podRollout?.wait?.reason === "NewSpecFails" ? input.podRollout.wait : undefined;
-  const pod = wait === undefined ? lastChangedPod(input) : input.observed.pods.find(({ name }) => name === wait.pod);
-  if (pod === undefined || input.hasStartedBefore !== true) return undefined;
+  const { pod, wait } = failedChange(input);
+  if (pod === undefined) return undefined;
   const problem = pod.problem || "has restarted, and is not ready";
   const step = wait === undefined ? `it has a new spec; ${REVERT}` : waitText(wait);
   return `pod ${pod.name}: ${withFirstStep(problem, step)}; kubectl describe pod ${pod.name}`;
+}
+
+function failedChange(input: ChangeInput): { readonly pod?: ObservedPod | undefined; readonly wait?: RolloutWait } {
+  if (input.hasStartedBefore !== true) return {};
+  const { wait } = input.podRollout ?? {};
+  if (wait?.reason !== "NewSpecFails") return { pod: lastChangedPod(input) };
+  return { pod: input.observed.pods.find(({ name }) => name === wait.pod), wait };
+}
+
+/** A registry or a scheduler may fail for a moment, and pipelines give up at once on `Stalled`. */
+export const KEEPS_FAILING_MS = 60_000;
+
+/** It stays while a pod that crashes is restarted. */
+export function failingSpec(
+  input: ChangeInput & { readonly now: Date },
+  before: readonly Condition[],
+): Decision | undefined {
+  const { pod } = failedChange(input);
+  const stored = before.find(({ type, reason }) => type === "Stalled" && reason === "NewSpecFails");
+  if (pod === undefined || input.node.spec.suspend === true) return undefined;
+  const isFailing = input.now.getTime() - Date.parse(pod.createdAt) >= KEEPS_FAILING_MS;
+  const message = pod.problem === "" ? stored?.message : failedChangeText(input);
+  return isFailing && message !== undefined ? verdict("Stalled", "True", "NewSpecFails", message) : undefined;
 }
 
 /**
@@ -37,7 +59,9 @@ function lastChangedPod({ node, observed: { statefulSet: set, pods } }: ChangeIn
   if (set === undefined || node.updateStrategy === "OnDelete") return undefined;
   const { updateRevision, currentRevision = updateRevision } = set;
   if (currentRevision === updateRevision) return undefined;
-  return pods.find(({ revision, ready, problem }) => revision === updateRevision && !ready && problem !== "");
+  return pods.find(
+    ({ revision, ready, problem, restarted }) => revision === updateRevision && !ready && (problem !== "" || restarted),
+  );
 }
 
 /** Appends the wait to a message, unless that has it already. */

@@ -255,7 +255,19 @@ function servingVerdict(
     return verdict("Ready", "False", missing === "PodsStarting" ? "Starting" : "PodsMissing", message);
   if (awaitsAddress(input)) return verdict("Ready", "False", "AddressPending", noAddress(input.node));
   if (reason === "Hibernated") return verdict("Ready", "True", "Hibernated", message);
+  const outdated = outdatedPods(input);
+  if (outdated !== undefined) return verdict("Ready", "False", "Updating", outdated);
   return verdict("Ready", "True", "Ready", "the archive is running as specified");
+}
+
+/** Pipelines take `Ready` for the success of a change, so it waits for the pods, unless the user has chosen to keep them. */
+function outdatedPods(input: ConditionInput): string | undefined {
+  const { node, observed, podsHash, keepsPods } = input;
+  const { statefulSet: set } = observed;
+  if (set === undefined || node.updateStrategy === "OnDelete" || node.spec.suspend === true) return undefined;
+  // The cache shows the StatefulSet that this reconcile has applied only later.
+  const isBehind = keepsPods !== true && (set.image !== node.image || (podsHash ?? set.podsHash) !== set.podsHash);
+  return isBehind ? `0 of ${node.replicas} pods updated` : unreplacedPods(input);
 }
 
 function awaitsAddress({ node, observed }: ConditionInput): boolean {
@@ -390,13 +402,14 @@ function storageStatus(
   stored: Stored,
 ): NonNullable<ArchiveNodeStatus["storage"]> {
   const capacity = smallestCapacity(observed);
-  const bytes = primaryResponse(node, observed)?.status.stored?.bytes;
+  const { bytes, files = 0 } = primaryResponse(node, observed)?.status.stored ?? {};
   return {
     // The schema accepts a negative size as a number, but not as text. So the value keeps the form in which it was
     // given.
     requested: node.spec.storage?.size ?? node.storage.size,
     ...defined("capacity", capacity),
     ...defined("files", bytes === undefined ? stored.storage?.files : roundedSize(bytes)),
+    ...((files > 0 || stored.storage?.hadFiles === true) && { hadFiles: true }),
     resizing:
       (growth.step !== "none" && growth.step !== "rejected" && growth.step !== "not-expandable") ||
       (capacity !== undefined && growth.step === "none" && quantityBytes(capacity) < quantityBytes(node.storage.size)),

@@ -16,10 +16,10 @@ interface StorageInput {
   readonly growth: VolumeGrowth;
 }
 
-export function storageCondition({ node, observed, growth }: StorageInput): Decision {
+export function storageCondition({ node, observed, growth }: StorageInput, before: readonly Condition[]): Decision {
   const size = node.storage.size;
-  const leaving = terminatingVerdict(observed);
-  if (leaving !== undefined) return leaving;
+  const loss = terminatingVerdict(observed) ?? emptyVerdict(node, observed, before);
+  if (loss !== undefined) return loss;
   switch (growth.step) {
     case "rejected":
       return verdict("StorageReady", "False", "StorageShrinkRejected", shrinkMessage(size, growth.current));
@@ -50,6 +50,20 @@ function terminatingVerdict({ leavingClaims }: ObservedState): Decision | undefi
   const keep = `kubectl patch pv ${bound.map(({ volume }) => volume).join(" ")} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
   const message = `claim ${claims.join(", ")} was deleted, which cannot be undone: its files are lost when pod ${pods} terminates or restarts; to keep them, first run ${keep} and download what you need; then kubectl delete pod ${pods} to start with an empty volume`;
   return verdict("StorageReady", "False", "ClaimTerminating", message);
+}
+
+/** It stays until a primary that serves says otherwise. */
+function emptyVerdict(
+  node: EffectiveNode,
+  observed: ObservedState,
+  before: readonly Condition[],
+): Decision | undefined {
+  const status = primaryResponse(node, observed)?.status;
+  const isKnown = status !== undefined && status.phase !== "Starting";
+  const wasEmpty = before.some(({ type, reason }) => type === "StorageReady" && reason === "StartedEmpty");
+  if (!(isKnown ? status.isVolumeLost === true : wasEmpty)) return undefined;
+  const message = `the archive had files, and has started on an empty volume, so it copies nothing and tells its mirrors nothing; restore a backup, or rebuild it with kubectl archive collection ${node.name} restore ADDRESS; to go on without the files and their takedowns, dismiss volume-lost, which kubectl archive decision ${node.name} list shows`;
+  return verdict("StorageReady", "False", "StartedEmpty", message);
 }
 
 /** Most volumes grow within seconds. The file system of some grows only while a pod uses the volume. */

@@ -126,7 +126,10 @@ function isWaiting({ type, reason }: Condition, isFirstRollout: boolean): boolea
   if (type === "Reconciling") return !["TakesLong", "FieldContested", "DefaultSecretMissing"].includes(reason);
   if (type === "BackupRestored") return reason === "Pending" || reason === "Running";
   if (type === "Restored") return reason === "Restoring";
-  return type === "Ready" && (reason === "Starting" || (isFirstRollout && reason === "NotAvailable"));
+  return (
+    type === "Ready" &&
+    (reason === "Starting" || reason === "Updating" || (isFirstRollout && reason === "NotAvailable"))
+  );
 }
 
 /** The condition is healthy, and no Event reported it as unhealthy. */
