@@ -42,6 +42,9 @@ test.each(["withdrawn", "excluded"])("a page that is %s is collected into a file
   expect([hasSecret(owner), hasSecret(holder), await owner.shows(collection, address)]).toEqual([true, false, false]);
   const problems = async () => (await owner.api.get("/api/v1/status")).text;
   expect(await problems()).toContain("custodian-needed");
+  expect((await holder.place.ask("status", {})).problems).toMatchObject([
+    { code: "custodian-needed", severity: "warning" },
+  ]);
 
   await owner.place.ask("collection-set", { name: collection, fields: { custodians: [holder.id] } });
   await holder.until("the hidden file", async () => hasSecret(holder));

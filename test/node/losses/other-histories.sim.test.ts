@@ -6,6 +6,7 @@
 import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { dataFiles } from "../../../node/src/platform/config/data-files.ts";
+import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
@@ -60,6 +61,20 @@ async function confirmErasure(at: MirrorArchive): Promise<void> {
   await world.pass("10m");
   expect([await at.shows(collection, ANN), hasSecret(at)]).toEqual([false, true]);
   expect(await at.place.ask("erasure-list", { collection })).toMatchObject([{ state: "incomplete" }]);
+  expect((await at.place.ask("erasure-list", { collection }))[0]?.files[0]?.takenDownAt).toBeUndefined();
+  expect((await decisionsAt(at)).map(({ kind }) => kind).toSorted()).toEqual(["erasure-inherited", "trashed-file"]);
+  const { stdout } = await runCommandInProcess(
+    "erase-page",
+    ANN,
+    "--collection",
+    collection,
+    "--reason",
+    "order",
+    "--dry-run",
+    "--data",
+    at.place.dataDir,
+  );
+  expect(stdout).toMatch(/replaced by a copy without the page: 1/);
   await untilErasure(at, await at.place.ask("erase-page", choices[0]?.input as never), "complete");
   await world.pass("2m");
   expect([await at.shows(collection, BOB), hasSecret(at), await decisionsAt(at)]).toEqual([true, false, []]);

@@ -166,10 +166,12 @@ export class Erasures implements Component {
       files: rewrites
         .filter(({ erasures }) => erasures.includes(name.id))
         .filter(({ collection }) => this.#parts.services.trials.parentOf(collection) === name.collection)
-        .map(
-          ({ collection: _collection, erasures: _erasures, isUndone: _isUndone, isReported: _isReported, ...file }) =>
-            file,
-        ),
+        .map(({ hash, filename, copy, records, takenDownAt }) => ({
+          ...{ hash, records, ...(filename && { filename }), ...(copy && { copy }) },
+          // Another history may have taken down a file that is still here.
+          ...(takenDownAt &&
+            !obstacles.some((one) => one.hash === hash && one.collection === name.collection) && { takenDownAt }),
+        })),
       obstacles,
     };
   }

@@ -13,7 +13,7 @@ import type { AuditLogService } from "../edits/audit-log.ts";
 import { tagsEdit } from "../edits/tags.ts";
 import type { FileName } from "../history/file-state.ts";
 import { IngestError } from "../ingest/errors.ts";
-import type { Erasure, Rewrite } from "./erasure-store.ts";
+import type { Erasure, ErasureName, Rewrite } from "./erasure-store.ts";
 import { ErasureError } from "./errors.ts";
 import { isCopyMissing } from "./missing-copy.ts";
 import type { Rewritten } from "./rewrite-file.ts";
@@ -145,18 +145,38 @@ export async function addCopy(
  * Takes the files that another history has rewritten for an erasure out of their review in the trash, so that this archive
  * makes its own copies. A file stays there while another of its erasures is lifted or unconfirmed, or if its copy was withdrawn.
  */
-export async function returnOriginals({ services }: StepParts, { collection, id }: Erasure): Promise<void> {
-  const { erasureStore, history } = services;
+export async function returnOriginals(parts: ReviewParts, erasure: ErasureName): Promise<void> {
+  for (const file of await originalsInReview(parts, erasure)) await parts.services.history.bringBack(file, "trash");
+}
+
+type ReviewParts = { readonly services: Pick<StepParts["services"], "erasureStore" | "history"> };
+
+/** The files that `returnOriginals` would bring back. */
+export async function originalsInReview(parts: ReviewParts, { collection, id }: ErasureName): Promise<FileName[]> {
+  const { erasureStore } = parts.services;
   const isConfirmed = (other: string) =>
-    erasureStore.isActive({ collection, id: other }) &&
-    (other === id || !erasureStore.get({ collection, id: other })?.needsConfirmation);
+    other === id || !erasureStore.get({ collection, id: other })?.needsConfirmation;
+  const files: FileName[] = [];
   for (const one of erasureStore.rewrites().filter((rewrite) => rewrite.collection === collection)) {
-    const chain = erasureStore.chainOf(one);
-    const [ids, copy] = [chain.flatMap(({ erasures }) => erasures), chain.at(-1)?.copy];
-    if (!ids.includes(id) || !ids.every(isConfirmed) || !(await history.isUnreviewed(one))) continue;
-    if (copy === undefined || (await history.state({ collection, hash: copy })).hiddenBy === undefined)
-      await history.bringBack({ collection, hash: one.hash }, "trash");
+    const ids = erasureStore.chainOf(one).flatMap(({ erasures }) => erasures);
+    if (ids.includes(id) && ids.every(isConfirmed) && (await isReturnable(parts, one)))
+      files.push({ collection, hash: one.hash });
   }
+  return files;
+}
+
+/** Whether it waits for review, and would show no more than its last copy. */
+async function isReturnable(
+  { services: { erasureStore, history } }: ReviewParts,
+  original: FileName,
+): Promise<boolean> {
+  const { collection } = original;
+  const chain = erasureStore.chainOf(original);
+  const copy = chain.at(-1)?.copy;
+  if (!chain.every(({ erasures }) => erasures.every((id) => erasureStore.isActive({ collection, id })))) return false;
+  if ((await history.keptFile(original, "trash")) === undefined || !(await history.isUnreviewed(original)))
+    return false;
+  return copy === undefined || (await history.state({ collection, hash: copy })).hiddenBy === undefined;
 }
 
 /** It has no `receivedAt` if it was rewritten on arrival, and never stored. */
@@ -251,6 +271,7 @@ export async function settleRewrite(
   const { collection, hash, filename, takenDownAt } = rewrite;
   const isOpen = isChangeable(parts, collection);
   if (rewrite.isUndone) return isOpen ? settleUndone(parts, rewrite, signal) : undefined;
+  if (await isReturnable(parts, rewrite)) return undefined;
   const { isHeld, cause } = await parts.services.history.state(rewrite, signal);
   if (isOpen && isHeld && takenDownAt === undefined && !isWanted(parts, rewrite)) await undo(parts, rewrite, signal);
   if (isHeld || (cause !== "takedown" && takenDownAt === undefined)) return undefined;

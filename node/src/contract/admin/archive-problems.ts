@@ -105,7 +105,7 @@ export const PROBLEM_KINDS = {
   "trash-overdue": warning("collections", "the trash is not emptied", "Check the clock, and review the trash."),
   "trash-unreviewed": warning(
     "collections",
-    "a takedown has moved another version or copy of a file into the trash",
+    "a takedown of another version or copy, in a backup or at a former owner has moved a file into the trash",
     "Withdraw the pages that must stay hidden and restore the file, or erase it.",
   ),
   "withdrawal-misdated": error(
@@ -189,7 +189,7 @@ export const PROBLEM_KINDS = {
   "custodian-needed": warning(
     "federation",
     "files with hidden captures have no copy, because only custodians get them",
-    "Name a holder as a custodian.",
+    "The owner can name a holder as a custodian.",
   ),
   "holder-full": warning("federation", "a holder has no room for further files", "Ask it for more space."),
   "holder-too-old": warning(

@@ -72,7 +72,11 @@ function situationOf(status: Parameters<typeof findingOf>[0], files: MirrorFiles
   if (state !== "Following") return reason ?? state;
   if (suspended) return isStandby === true ? "standby" : "suspended";
   if (reason !== undefined || files === undefined) return reason ?? state;
-  if (files.reason === "refused") return "Refused";
+  return situationOfFiles(files);
+}
+
+function situationOfFiles(files: MirrorFiles): Situation {
+  if (files.reason === "refused") return files.state === "Incomplete" ? "some-refused" : "Refused";
   if (isProblem(copyLevel(files))) return "stuck";
   return files.state === "Synced" ? "current" : "copying";
 }

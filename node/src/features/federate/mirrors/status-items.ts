@@ -103,7 +103,7 @@ function filesState(files: MirrorFiles, language: Language): Omit<StateItem, "na
   const { states, reasons, steps } = STATE_TEXTS[language].copies;
   const { reason } = files;
   const known: Partial<Record<NonNullable<typeof reason>, string>> = steps;
-  const level = copyLevel(files);
+  const level = reason === "refused" && files.state === "Incomplete" ? "custodian-needed" : copyLevel(files);
   const nextStep = isProblem(level) ? ((reason && known[reason]) ?? steps.failed) : undefined;
   return { state: states[files.state], level, reason: reason && reasons[reason], nextStep };
 }

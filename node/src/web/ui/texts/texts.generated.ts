@@ -2792,6 +2792,7 @@ export interface Texts {
       readonly revoked: (owner: Part, title: Part) => Html;
       readonly "unknown-rule": (owner: Part, title: Part) => Html;
       readonly unsupported: (owner: Part, title: Part) => Html;
+      readonly "some-refused": (owner: Part, title: Part) => Html;
       readonly "not-custodian": (owner: Part, title: Part) => Html;
     };
     readonly advice: {
@@ -2809,6 +2810,7 @@ export interface Texts {
       readonly revoked: string;
       readonly "unknown-rule": string;
       readonly unsupported: string;
+      readonly "some-refused": string;
       readonly "not-custodian": string;
     };
     readonly quoted: (title: Part) => Html;

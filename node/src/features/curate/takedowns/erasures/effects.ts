@@ -3,8 +3,9 @@
 import type { Attachment } from "../../../../archive/catalog/attachments.ts";
 import type { CatalogBlob } from "../../../../archive/catalog/blob-row.ts";
 import { ErasureError } from "../../../../archive/erasure/errors.ts";
-import { hasLongerVersion } from "../../../../archive/erasure/file-steps.ts";
+import { hasLongerVersion, originalsInReview } from "../../../../archive/erasure/file-steps.ts";
 import { erasedCaptures } from "../../../../archive/erasure/page-scope.ts";
+import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts";
 import { listersOf } from "../../../../federation/copy-map/copy-map-service.ts";
 import type { AddressInTime } from "../../../../model/takedowns/address-in-time.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
@@ -69,6 +70,8 @@ export async function pageErasureEffects(
       if (needsCustodian) losing.add(nodeId);
     }
   }
+  const rewritten =
+    files.length + (await originalsInReview({ services: needs }, { collection, id: withdrawalId(page) })).length;
   const isSkipped = page.to === undefined;
   const untold = isSkipped ? needs.campaigns.untoldOfSkips(collection) : [];
   return {
@@ -82,8 +85,8 @@ export async function pageErasureEffects(
     ],
     notes: [
       ...attachedNotes(await pageFiles.attachedTo(collection, page, signal)),
-      { code: "files-rewritten", subject: String(files.length) },
-      ...(files.length === 0 ? [] : [{ code: "dates-restart" } as const, erasedNote(needs)]),
+      { code: "files-rewritten", subject: String(rewritten) },
+      ...(rewritten === 0 ? [] : [{ code: "dates-restart" } as const, erasedNote(needs)]),
       ...(isSkipped ? [{ code: "crawls-skip" } as const] : []),
       { code: "future-erased" },
     ],

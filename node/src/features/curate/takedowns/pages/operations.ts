@@ -72,7 +72,12 @@ export const WITHDRAWN_PAGE_OPERATIONS = {
     input: Type.Object({ collection: CollectionName }),
     output: Type.Array(WithdrawnPageSchema),
     ...adminOf("collection"),
-    run: async ({ withdrawnPages }, { collection }) => withdrawnPages.of(collection).map(viewOf),
+    allowsUnknown: "stored",
+    run: async (needs, { collection }) => {
+      const pages = needs.withdrawnPages.of(collection);
+      await checkStored(needs, collection, async () => pages.length > 0);
+      return pages.map(viewOf);
+    },
     http: {
       route: `GET ${WITHDRAWN_PAGES_API}`,
       params,

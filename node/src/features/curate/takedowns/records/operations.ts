@@ -105,9 +105,8 @@ async function ofPages(needs: FeatureNeeds, named: Named, call: Call): Promise<r
 
 async function ofPage(needs: FeatureNeeds, { collection, id }: Named, call: Call): Promise<readonly Found[]> {
   const { withdrawnPages } = needs;
-  const erasure = (await ERASURE_OPERATIONS["erasure-list"].run(needs, { collection }, call)).find(
-    (one) => one.id === id,
-  );
+  const isErased = needs.erasureStore.get({ collection, id }) !== undefined;
+  const erasure = isErased ? await ERASURE_OPERATIONS["erasure-show"].run(needs, { collection, id }, call) : undefined;
   const withdrawn = withdrawnPages.of(collection).find((one) => one.id === id);
   const page = withdrawn ?? erasure;
   if (page === undefined) return [];
