@@ -160,6 +160,7 @@ export function createSearch(parts: SearchParts): SearchComponents {
     cache: parts.cache,
     clock,
     metrics,
+    logger,
     random: Math.random,
     queryId: () => randomBytes(16).toString("hex"),
   });

@@ -48,6 +48,7 @@ export interface Invocation {
   readonly caller: Caller;
   readonly isLocal: boolean;
   readonly webUrl?: Call["webUrl"];
+  readonly requestId?: Call["requestId"];
   /** Aborts when the caller has gone. */
   readonly left?: AbortSignal;
   /** The operation runs only if this accepts the present `ETag`, which is `undefined` if the resource does not exist. */
@@ -69,7 +70,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   operation: Operation<Needs, Input, Result, never>,
   services: NoInfer<Needs> & InvokeServices,
   given: unknown,
-  { caller, isLocal, webUrl, left, precondition, onEtag, onRemovedCopies }: Invocation,
+  { caller, isLocal, webUrl, requestId, left, precondition, onEtag, onRemovedCopies }: Invocation,
 ): Promise<Result> {
   const input = admittedInput(operation, services, given, { caller, isLocal }) as never;
   const { audit, version } = operation;
@@ -85,7 +86,7 @@ export async function invoke<Needs, Input extends TObject, Result>(
   // A tag must not be newer than the result, or `If-Match` would overwrite a change that the caller has not seen.
   if (isReading) onEtag?.(etag());
   const author = authorOf(caller);
-  const call = { caller, author, isLocal, webUrl, signal };
+  const call = { caller, author, isLocal, webUrl, requestId, signal };
   const { result, removed } = await runChecked(operation, services, input, call).catch((error: unknown) => {
     // The fence may have stopped a later step, after an earlier one was stored.
     checkFence(operation, services, "CHANGE_UNACKNOWLEDGED");

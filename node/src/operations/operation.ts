@@ -18,6 +18,8 @@ export interface Call {
   readonly isLocal: boolean;
   /** The address of the archive's pages for this caller; absent for a local one. */
   readonly webUrl?: string | undefined;
+  /** The id of the HTTP request. The caller may have chosen it. */
+  readonly requestId?: string | undefined;
   /** Aborts at the time limit. For an operation that changes nothing, it also aborts when the caller leaves. */
   readonly signal: AbortSignal;
 }

@@ -15,6 +15,7 @@ import type { RunningWork } from "../platform/lifecycle/running-work.ts";
 import type { Logger } from "../platform/observability/logging.ts";
 import { USER_AGENT } from "../platform/outgoing/user-agent.ts";
 import { isMalformed, MALFORMED_LOG } from "../protocol/malformed-requests.ts";
+import { isRequestId, REQUEST_ID_HEADER } from "../protocol/request-id.ts";
 import { addLinks, linkTo, routedUrl } from "./links.ts";
 import type { HttpMetrics } from "./metrics.ts";
 import { limitBodyTime } from "./requests/body-time.ts";
@@ -70,8 +71,6 @@ export const HTTP_LIMITS = {
   bodyBytes: 2 * 1024 * 1024,
 } as const;
 
-export const REQUEST_ID_HEADER = "asfp-request-id";
-const REQUEST_ID = /^[A-Za-z0-9._-]{1,64}$/;
 /** The port, the hooks, each limit and a streamed body all wait for "close". Node suspects a leak above ten listeners. */
 const RESPONSE_LISTENERS = 32;
 
@@ -173,7 +172,7 @@ export function createApp(options: AppOptions): FastifyInstance {
 }
 
 function requestId(offered: unknown): string {
-  return typeof offered === "string" && REQUEST_ID.test(offered) ? offered : randomUUID();
+  return isRequestId(offered) ? offered : randomUUID();
 }
 
 function addHooks(app: FastifyInstance, { logger, metrics, listener, work }: AppOptions): void {

@@ -145,6 +145,7 @@ export function federationOf(
     clock,
     metrics,
     random,
+    logger: { info: () => {} },
     queryId: () => "q",
   });
 }

@@ -166,6 +166,8 @@ export interface FederatedRequest extends Omit<SearchRequest, "parsed"> {
   readonly withoutFullText?: readonly string[];
   /** For downloads: neither the cache nor the summaries of peers are relied on, and a merged response has a `listing`. */
   readonly needsListing?: boolean;
+  /** Sent to peers and logged, so that the search can be followed. Absent: a new one. */
+  readonly requestId?: string | undefined;
 }
 
 /** What proves that the hits of several searches are all matches. Pages are named by their URL keys. */

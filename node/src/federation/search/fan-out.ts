@@ -69,6 +69,7 @@ export interface FanOutDeps {
 /** One search, and the peers that were selected for it. */
 export interface SearchPlan extends Pick<Selection, "asked" | "tried"> {
   readonly request: FederatedRequest;
+  readonly requestId: string;
   readonly query: ParsedQuery;
   readonly analyzed: AnalyzedQuery;
   /** Peers that are not queried, each with the reason. */
@@ -182,7 +183,11 @@ function respond(search: Search, results: Results, languages: readonly string[])
 
 function peerQuery(search: Search, round: Pick<Round, "languages" | keyof Extent>): PeerQuery {
   const message = requestMessage(search.request, search.queryId(), round);
-  return { message: needsPageHashes(search) ? { ...message, page_hashes: true } : message, units: search.words.length };
+  return {
+    message: needsPageHashes(search) ? { ...message, page_hashes: true } : message,
+    units: search.words.length,
+    requestId: search.requestId,
+  };
 }
 
 /** With more peers, some would usually have too many matches to list, and the others would work in vain. */

@@ -3,6 +3,7 @@
  * them (`fan-out.ts`) or without them (`local-only-search.ts`). Peers search only their own index and do not forward
  * the query.
  */
+import { randomUUID } from "node:crypto";
 import type {
   ArchiveReport,
   FederatedRequest,
@@ -12,6 +13,7 @@ import type {
 import type { DividedOf, Holder } from "../../archive/services/divided-collections.ts";
 import { Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
+import type { Logger } from "../../platform/observability/logging.ts";
 import { type OriginMessage, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { SearchError } from "../../search/errors.ts";
 import { refuseDeeperPage } from "../../search/local-search.ts";
@@ -52,6 +54,7 @@ export interface FederatedSearchDeps extends FanOutDeps, LocalOnlyDeps, HolderSe
   readonly allCollections?: () => readonly string[];
   readonly cache: SearchCache;
   readonly metrics: FederatedMetrics;
+  readonly logger: Pick<Logger, "info">;
 }
 
 const MAX_CONCURRENT = 64;
@@ -211,9 +214,45 @@ async function searchFederation(
   // Inventories lag behind, so they cannot prove that a list is complete.
   const holders =
     mirrors === undefined && !request.needsListing ? HolderSearch.of(deps, request, query, asked) : undefined;
-  const plan = { request, query, analyzed, asked, tried, skipped, mirrors, holders, onLeaves, budgetMs, signal };
+  const { requestId = randomUUID() } = request;
+  const plan = {
+    request,
+    requestId,
+    query,
+    analyzed,
+    asked,
+    tried,
+    skipped,
+    mirrors,
+    holders,
+    onLeaves,
+    budgetMs,
+    signal,
+  };
+  if (hasPeers) return fanOutAndLog(deps, plan);
   const response = await fanOut(deps, plan);
-  return !hasPeers && response.total === 0 ? withSuggestion(deps, plan, response) : response;
+  return response.total === 0 ? withSuggestion(deps, plan, response) : response;
+}
+
+/** Keeps the line short in a large federation. */
+const MISSING_LOGGED = 16;
+
+/** The line has neither the query nor the reader. */
+async function fanOutAndLog(deps: FederatedSearchDeps, plan: SearchPlan): Promise<FederatedResponse> {
+  let result: object = { outcome: "failed" };
+  try {
+    const response = await fanOut(deps, plan);
+    const missing = response.peers.filter(({ status }) => !HEALTHY_STATUSES.has(status));
+    result = {
+      outcome: outcomeOf(response),
+      tookMs: response.tookMs,
+      peers: response.coverage.peers.selected,
+      missingPeers: missing.slice(0, MISSING_LOGGED).map(({ node_id: peer, status }) => ({ peer, status })),
+    };
+    return response;
+  } finally {
+    deps.logger.info({ requestId: plan.requestId, ...result }, "search sent to peers");
+  }
 }
 
 function canAnswer(

@@ -10,6 +10,7 @@ import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
 import { CONDITIONS_FEATURE } from "../../protocol/limits.ts";
+import { REQUEST_ID_HEADER } from "../../protocol/request-id.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { WORD_FORMS_FEATURE, withoutWordForms } from "../../protocol/word-forms.ts";
 import { isTimeout, SearchError } from "../../search/errors.ts";
@@ -54,6 +55,8 @@ export interface PeerQuery {
   readonly message: SearchRequestMessage;
   /** Number of words in the query, as counted in responses. */
   readonly units: number;
+  /** The same for all requests of one search. */
+  readonly requestId?: string;
   /** Set if the peer is asked as a holder of mirrors. */
   readonly mirrors?: {
     /** The peer's names for them. */
@@ -114,7 +117,7 @@ export class PeerClient {
       return { status: "refused", tookMs: 0, isExcused: true };
     }
     try {
-      const response = await this.#send(peer.nodeId, { method: "POST", path: "/search", body }, deadline.signal);
+      const response = await this.#send(peer.nodeId, searchCall(body, query), deadline.signal);
       if (lacksCondition(peer, message, response)) return { status: "unsupported", tookMs: tookMs() };
       if (response.status !== 200) {
         return {
@@ -228,6 +231,11 @@ export class PeerClient {
       finished.abort(noLongerNeeded());
     }
   }
+}
+
+function searchCall(body: SearchRequestMessage, { requestId }: PeerQuery): PeerCall {
+  const headers = requestId === undefined ? {} : { [REQUEST_ID_HEADER]: requestId };
+  return { method: "POST", path: "/search", headers, body };
 }
 
 function messageFor(peer: KnownPeer, message: SearchRequestMessage, { leftMs }: Deadline): SearchRequestMessage {

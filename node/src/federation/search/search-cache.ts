@@ -26,7 +26,7 @@ export class SearchCache {
    * The cache key of a request: everything that affects the response, except the timeout. Compute it before searching,
    * so that a response produced during a withdrawal is not reused.
    */
-  keyOf({ timeoutMs: _timeoutMs, ...request }: FederatedRequest): string {
+  keyOf({ timeoutMs: _timeoutMs, requestId: _requestId, ...request }: FederatedRequest): string {
     const fields = Object.entries(request).toSorted(([a], [b]) => (a < b ? -1 : 1));
     // Hashed, so that listing the store's keys reveals no queries.
     return hash("sha256", JSON.stringify([MATCHING_RULES, this.#archive(), fields]), "base64url");

@@ -308,9 +308,9 @@ export function nodeServices(options: Omit<PublicAppOptions, "listener">): NodeS
 
 /** What peers ask on behalf of their users, and what they ask features. */
 async function lookupRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
-  const { services, access, callerOf, balancer } = options;
+  const { services, access, callerOf, balancer, logger } = options;
   if (options.leafSearch === undefined) return;
-  const leafSearch = { ...services, access, callerOf, balancer, nodeId: options.nodeId, ...options.leafSearch };
+  const leafSearch = { ...services, access, callerOf, balancer, logger, nodeId: options.nodeId, ...options.leafSearch };
   await app.register(leafSearchRoutes, leafSearch);
   await app.register(profileRoutes, leafSearch);
   await app.register(inventoryRoutes, { ...leafSearch, holdersOf: options.holdersOf ?? (() => []) });

@@ -38,6 +38,7 @@ export function perform<Needs, Input extends TObject, Result>(
     caller: services.callerOf(request),
     isLocal: false,
     webUrl: originOf(request),
+    requestId: request.id,
     left: requestSignal(request),
     precondition: preconditionOf(request),
     onEtag,

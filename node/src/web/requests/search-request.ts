@@ -81,6 +81,7 @@ function hasTagFilter(query: string): boolean {
 export function searchOf(
   { collection: named, timeout_ms: timeoutMs, ...query }: Static<typeof SearchQuery>,
   reader: Reader,
+  requestId?: string,
 ): Search {
   return reader.search({
     ...query,
@@ -90,6 +91,7 @@ export function searchOf(
     to: periodIn("to", query.to)?.to,
     timeoutMs,
     named,
+    requestId,
   });
 }
 

@@ -38,6 +38,7 @@ async function privateNode() {
     isPrivate: () => true,
     hasSearch: true,
     monotonicMs: () => 0,
+    logger: { info: () => {} },
   });
   const search = (signer: string | undefined, message: object = { query: "word" }) => {
     const payload = JSON.stringify(message);

@@ -12,6 +12,7 @@ import { originsOf, type TitleSources } from "../../../federation/names/collecti
 import { searchNamesOf } from "../../../model/collections/copy-name.ts";
 import { unlessAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { TokenBuckets } from "../../../platform/limits/token-buckets.ts";
+import type { Logger } from "../../../platform/observability/logging.ts";
 import {
   dateOrderOf,
   LOAD_HEADER,
@@ -30,6 +31,7 @@ import { strictBody } from "../../../web/requests/strict-body.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
 import { type Balancing, type PeerRead, runOnAnyMember, sendJson } from "./peer-read.ts";
+import { createSearchLog } from "./search-log.ts";
 
 export interface LeafSearchRoutesOptions extends Balancing, TitleSources {
   readonly nodeId: () => string;
@@ -41,6 +43,7 @@ export interface LeafSearchRoutesOptions extends Balancing, TitleSources {
   /** Whether the node has the capability `search`. */
   readonly hasSearch: boolean;
   readonly monotonicMs: () => number;
+  readonly logger: Pick<Logger, "info">;
 }
 
 const DEFAULT_SIZE = 20;
@@ -50,6 +53,7 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
   const forUntrusted = new TokenBuckets(SEARCH_LIMITS, options.monotonicMs);
   const forTrusted = new TokenBuckets(SEARCH_LIMITS.trusted, options.monotonicMs);
   const shared = new Map<string, SharedSearch>();
+  const log = createSearchLog(options.logger, options.monotonicMs);
   let running = 0;
   const admit = (request: FastifyRequest): void => {
     admitSearch(request, options);
@@ -83,6 +87,8 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       },
     },
     async (request, reply) => {
+      const caller = options.callerOf(request);
+      log(request, reply, caller);
       reply.header(LOAD_HEADER, Math.round((100 * running) / SEARCH_LIMITS.concurrent));
       if (running >= SEARCH_LIMITS.concurrent) {
         throw new HttpProblem("overloaded", `at most ${SEARCH_LIMITS.concurrent} searches at once`, {
@@ -92,7 +98,6 @@ export const leafSearchRoutes: FastifyPluginAsyncTypebox<LeafSearchRoutesOptions
       running += 1;
       let result: object;
       try {
-        const caller = options.callerOf(request);
         const message = request.body;
         const reader = readerOf(message.audience, caller);
         const readable = options.access.allReadable(reader).map(({ name }) => name);

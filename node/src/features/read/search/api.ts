@@ -29,7 +29,7 @@ export const searchRoutes: FastifyPluginAsyncTypebox<SearchRoutesOptions> = asyn
       },
     },
     async (request) => {
-      const search = searchOf(request.query, options.readerFor(options.callerOf(request)));
+      const search = searchOf(request.query, options.readerFor(options.callerOf(request)), request.id);
       const signal = deadlineSignal(request, options.deadlineMs);
       const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
       return { ...shape(withReading(result, search.q), options, request), ...sites };

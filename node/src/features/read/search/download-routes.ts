@@ -166,7 +166,11 @@ async function allowedHits(
   const watched = new Map(
     access.allReadable(callerOf(request)).map(({ name }) => [name, access.watchRestrictions([name])]),
   );
-  const search = searchOf({ ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" }, readerFor(callerOf(request)));
+  const search = searchOf(
+    { ...query, limit: BATCH_SIZE, offset: 0, collapse: "none" },
+    readerFor(callerOf(request)),
+    request.id,
+  );
   const found = await bestHits(search, deadlineSignal(request, deadlineMs));
   // The rules of every collection apply to the hits of peers, and further hits may be of any collection.
   const isOfAll = found.response.peers.length > 0 || (mayHaveAll && lacksHits(found));

@@ -26,8 +26,8 @@ export const SEARCH_OPERATIONS = {
     output: SearchResultSchema,
     role: "reader",
     in: "any-collection",
-    run: async ({ readerFor }, query, { caller, signal }) => {
-      const search = searchOf(query, readerFor(caller));
+    run: async ({ readerFor }, query, { caller, requestId, signal }) => {
+      const search = searchOf(query, readerFor(caller), requestId);
       const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
       return { ...withReading(result, query.q), ...sites };
     },

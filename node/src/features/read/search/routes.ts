@@ -40,7 +40,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
     if (asked.q.trim() === "") return reply.redirect("/");
     const signal = deadlineSignal(request, options.deadlineMs);
     const reader = options.readerFor(options.callerOf(request));
-    const searchQuery = searchOf({ ...request.query, limit: HITS }, reader);
+    const searchQuery = searchOf({ ...request.query, limit: HITS }, reader, request.id);
     const understood = understoodQuery(asked.q);
     const [found, allYears, addresses, tagged, sites] = await Promise.all([
       runSearch(searchQuery, signal),
