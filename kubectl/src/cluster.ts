@@ -2,6 +2,7 @@
  * Talks to a cluster by calling `kubectl`, so that contexts, logins and proxies work as they do for everything else.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { addAbortListener } from "node:events";
 import { text } from "node:stream/consumers";
 
 export const NO_KUBECTL = "kubectl cannot be started: it is not on the PATH";
@@ -70,10 +71,13 @@ export class Cluster {
   readonly options: readonly string[];
   /** The user's token for its archives. */
   readonly tokenFile: string | undefined;
+  readonly #signal: AbortSignal | undefined;
 
-  constructor(options: readonly string[], tokenFile?: string) {
+  /** @param signal - ends the calls whose output is returned, which then throw */
+  constructor(options: readonly string[], tokenFile?: string, signal?: AbortSignal) {
     this.options = options;
     this.tokenFile = tokenFile;
+    this.#signal = signal;
   }
 
   /** Returns the output of a command. @throws {UserError} with kubectl's error message */
@@ -100,6 +104,13 @@ export class Cluster {
 
   async #outcome(args: readonly string[], input = ""): Promise<Outcome> {
     const child = spawn("kubectl", [...this.options, ...args]);
+    // A login program that kubectl has started can outlive it, and keep these streams open.
+    if (this.#signal !== undefined)
+      addAbortListener(this.#signal, () => {
+        child.kill("SIGKILL");
+        child.stdout.destroy();
+        child.stderr.destroy();
+      });
     // The exit code says why it has not read its input.
     child.stdin.on("error", () => undefined).end(input);
     const [code, out, errors] = await Promise.all([exitCodeOf(child), text(child.stdout), text(child.stderr)]);

@@ -21,7 +21,7 @@ export function print(text: string, stream: NodeJS.WritableStream = process.stdo
   stream.write(printable(text.endsWith("\n") ? text : `${text}\n`));
 }
 
-function columnsOf(text: string): number {
+export function columnsOf(text: string): number {
   return Array.from(text.replaceAll(WIDE, "..")).length;
 }
 
