@@ -21,8 +21,16 @@ async function choicesFor(typed: readonly string[], ownWords: readonly string[])
   const { word, archive, operands, clusterOptions } = commandLineOf(typed);
   const after = async (words: readonly string[]) => (await localCommands()).choicesAfter(words);
   if (word === "") return [...ownWords, ...(await after([])), "--help", "--version"];
+  if (word === "map") return mapChoices(typed.at(-1), clusterOptions);
   if (archive !== "") return after(nodeArguments({ word, rest: ["", ...operands] }).filter(Boolean));
   if (word === "identity") return ["create", "export", "import"];
   const archives = await new Cluster(clusterOptions).list("archivenodes", "--request-timeout=5s").catch(() => []);
   return archives.map(({ metadata }) => metadata.name);
+}
+
+async function mapChoices(previous: string | undefined, clusterOptions: readonly string[]): Promise<readonly string[]> {
+  if (previous === "-o" || previous === "--output") return ["json", "svg"];
+  if (previous !== "--context") return ["--context", "--all-namespaces", "--output", "--timeout", "--fail-on-problems"];
+  const cluster = new Cluster(clusterOptions.filter((option) => option.startsWith("--kubeconfig=")));
+  return (await cluster.run("config", "get-contexts", "--output=name").catch(() => "")).split("\n").filter(Boolean);
 }

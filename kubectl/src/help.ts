@@ -5,6 +5,9 @@ export const HELP = `kubectl archive COMMAND [-n NAMESPACE] [--context CONTEXT] 
 in the cluster:
   status [-A] [-l SELECTOR]          the objects of all kinds, problems first; -o json: as JSON;
                                      --fail-on-problems: exits with 1 for a problem, or what it cannot read
+  map [--context CONTEXT]... [-A]    the archives of several clusters, who reaches whom, and where copies are;
+                                     -o json|svg; --timeout DURATION: for each context, default: 10s;
+                                     --fail-on-problems: exits with 1 if anything is cut, at risk or unknown
   why KIND/NAME [-o json]            why an object is not ready, down to the cause, and what to do
   why federationpeer/NAME            the same, with a test of each step of the connection
   why SHA256                         why a file was not copied

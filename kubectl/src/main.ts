@@ -12,6 +12,7 @@ import { exportManifests } from "./export/command.ts";
 import { HELP } from "./help.ts";
 import { identity } from "./identity.ts";
 import { invitationCommand, isAboutInvitations } from "./invitations.ts";
+import { map } from "./map/command.ts";
 import { importInPod } from "./pod-command.ts";
 import { promote } from "./promote.ts";
 import { rebuild } from "./rebuild/command.ts";
@@ -24,6 +25,16 @@ import { type Finding, linesOf, why } from "./why.ts";
 
 const USAGE = 2;
 const REPORT_OPTIONS = ["namespace", "context", "kubeconfig", "token-file", "all-namespaces", "output"];
+const MAP_OPTIONS = [
+  "namespace",
+  "context",
+  "kubeconfig",
+  "all-namespaces",
+  "json",
+  "output",
+  "timeout",
+  "fail-on-problems",
+];
 const SYNC_OPTIONS = ["namespace", "context", "kubeconfig", "timeout", "json", "output"];
 const REBUILD_OPTIONS = ["namespace", "context", "kubeconfig", "yes", "adopt", "accept", "cancel"];
 
@@ -55,6 +66,18 @@ const CLUSTER_COMMANDS: Readonly<Record<string, (invocation: Invocation) => Prom
       isJson: isJson(options),
       failsOnProblems: options["fail-on-problems"] === true,
     }),
+  map: async ({ cluster, name, options }) => {
+    if (name !== "" || Object.keys(options).some((option) => !MAP_OPTIONS.includes(option))) {
+      const usage = "expected: map [--context CONTEXT]... [-A] [-o json|svg] [--timeout DURATION] [--fail-on-problems]";
+      throw new UserError(usage, { code: "BAD_USAGE", exitCode: USAGE });
+    }
+    return map(cluster, {
+      isAllNamespaces: options["all-namespaces"] === true,
+      output: options.output ?? (options.json ? "json" : undefined),
+      timeout: options.timeout,
+      failsOnProblems: options["fail-on-problems"] === true,
+    });
+  },
   why: async ({ cluster, name, options }) => {
     const textOf = isJson(options) ? jsonText : (findings: readonly Finding[]) => linesOf(findings).join("\n");
     return printed(textOf(await why(cluster, name)));
@@ -98,7 +121,14 @@ const CLUSTER_COMMANDS: Readonly<Record<string, (invocation: Invocation) => Prom
 };
 const OWN_WORDS = [...Object.keys(CLUSTER_COMMANDS), ...INVITATION_WORDS, "import", "completion", "help"];
 /** Minimum number of arguments for each command. */
-const MIN_ARGUMENTS: Readonly<Record<string, number>> = { status: 0, report: 0, upload: 2, revoke: 2, identity: 3 };
+const MIN_ARGUMENTS: Readonly<Record<string, number>> = {
+  status: 0,
+  map: 0,
+  report: 0,
+  upload: 2,
+  revoke: 2,
+  identity: 3,
+};
 
 /** `status`, `export` and `crawl` are commands of an archive too. */
 async function isClusterCommand(
