@@ -279,7 +279,10 @@ test("a rollback of the volume keeps the objects of erased files until a person 
   await world.pass("70s");
   expect(await archive.shows("default", moss.urls[0])).toBe(false);
   const inReview = (await place.ask("trash-list", {})).filter(({ isUnreviewed }) => isUnreviewed);
-  expect([inReview.map(({ hash }) => hash).sort(), await unknown()]).toEqual([[fern.sha256, moss.sha256].sort(), []]);
+  expect([new Set(inReview.map(({ hash }) => hash)), await unknown()]).toEqual([
+    new Set([fern.sha256, moss.sha256]),
+    [],
+  ]);
   await place.ask("trash-erase-file", { collection: "default", hash: fern.sha256 });
   await place.ask("trash-restore-file", { collection: "default", hash: moss.sha256 });
   await world.pass("70s");

@@ -37,7 +37,7 @@ test.each(["withdrawn", "excluded"])("a page that is %s is collected into a file
 
   const { json } = await owner.api.get(`/api/v1/collections/${collection}/warcs`);
   const names = (json as { blobs: { filename: string }[] }).blobs.map(({ filename }) => filename);
-  expect(names.map((name) => name.endsWith("-hidden.warc.gz")).toSorted()).toEqual([false, true]);
+  expect([names.length, names.filter((name) => name.endsWith("-hidden.warc.gz")).length]).toEqual([2, 1]);
   const hasSecret = ({ place }: MirrorArchive) => filesWithWord([place.dataDir], SECRET).length > 0;
   expect([hasSecret(owner), hasSecret(holder), await owner.shows(collection, address)]).toEqual([true, false, false]);
   const problems = async () => (await owner.api.get("/api/v1/status")).text;

@@ -129,7 +129,9 @@ test.each([false, true])(
     await holder.untilShown(collection, ANN, false);
     await world.pass("10m");
     await backUp(owner);
-    expect((await owner.place.ask("backup-list", {})).map(({ files }) => files).toSorted()).toEqual([0, 1]);
+    expect((await owner.place.ask("backup-list", {})).map(({ files }) => files).toSorted((a, b) => a - b)).toEqual([
+      0, 1,
+    ]);
     expect([hasSecret(owner), hasSecret(holder), (await holder.mirror(collection)).pending]).toEqual([true, true, []]);
     if (isRebuilt) await rebuild(owner, holder);
     const { choices = [] } = (await decisionsAt(owner)).find(({ kind }) => kind === "trashed-file") ?? {};

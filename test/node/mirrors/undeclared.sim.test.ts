@@ -50,7 +50,7 @@ test("takedowns work meanwhile, and a mistyped collection is still refused", asy
   expect((await owner.api.withdraw(other.sha256, "nesw")).json).toMatchObject({ code: "collection-unknown" });
   expect((await withdraw(collection)).status).toBe(200);
   for (const _repeated of [false, true]) expect((await owner.api.withdraw(other.sha256, collection)).status).toBe(204);
-  const [{ id = "" } = {}] = await owner.place.ask("withdrawn-page-list", { collection });
+  const id = (await owner.place.ask("withdrawn-page-list", { collection }))[0]?.id ?? "";
   expect((await owner.place.ask("takedown-record", { collection, id })).items).toMatchObject([{ state: "hidden" }]);
   await untilErasure(owner, await erase(owner, file.urls[1], { collection }), "complete");
   expect([await owner.stores(file), await owner.stores(other)]).toEqual([false, false]);

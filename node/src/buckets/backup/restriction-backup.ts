@@ -85,8 +85,8 @@ export async function storedRestrictions(
     if (isEmpty && (await namesFiles(reader.journal(backup)))) return undefined;
     // A copy under another node id decides nothing about a running archive.
     const added = await reader.restrictions({ ...backup, successor: undefined });
-    const known =
-      backup.at === lastMade ? backup.journal.sizeBytes : await new OwnJournal(journal).sharedBytes(reader, backup);
+    const isKnown = isEmpty || backup.at === lastMade;
+    const known = isKnown ? backup.journal.sizeBytes : await new OwnJournal(journal).sharedBytes(reader, backup);
     isBehind ||= known === undefined;
     lines += await restrictionsIn(bucket, backup, known, signal);
     lines += added;

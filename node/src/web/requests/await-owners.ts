@@ -16,7 +16,7 @@ export function delayMirrorReads(app: FastifyInstance, { awaitOwners }: AwaitOwn
     const { name, collection = name } = request.params as Readonly<Record<string, string | undefined>>;
     const wait = awaitOwners(collection);
     if (wait === undefined || !mayRead(request)) done();
-    else void wait.then(() => done());
+    else void wait.finally(done);
   });
 }
 

@@ -62,7 +62,8 @@ test("an empty volume is not Ready until the pod says that the loss has ended", 
     observed: { facts: nodeFacts({ stored: { files: 0, bytes: 0 }, isVolumeLost: true }) },
   });
   expect([status.storage?.hadFiles, lost.storage?.hadFiles]).toEqual([undefined, true]);
-  expect(condition(lost, "Ready")).toMatchObject({ status: "False", message: expect.stringContaining("empty volume") });
+  expect(condition(lost, "Ready")).toMatchObject({ status: "False" });
+  expect(condition(lost, "Ready")?.message).toContain("empty volume");
   const unpolled = { ...nodeFacts(), pods: new Map() };
   expect(summary({ status: lost, observed: { facts: unpolled } })).toBe("StorageNotReady");
   expect(summary({ status: lost })).toBe("Ready");
