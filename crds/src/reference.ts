@@ -53,7 +53,7 @@ ${Object.values(KINDS).map(kindRow).join("\n")}
 | --- | --- |
 | \`kubectl get ${CATEGORY}\` | all objects of these kinds |
 | \`kubectl explain archivenode.spec\` | the reference in a terminal |
-| \`kubectl wait --for=condition=Ready archivenode/NAME\` | waits until an archive serves |
+| \`kubectl wait --for=condition=Ready archivenode/NAME\` | waits until an archive serves with its present spec |
 
 ## What is stable
 

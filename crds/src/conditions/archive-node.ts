@@ -93,7 +93,7 @@ export const ARCHIVE_NODE_CONDITIONS = {
       ReleaseTooOld:
         "The image is of a release that is too old for this operator, so its pods could miss restrictions. They are stopped, and the files are kept. Remove `spec.version` and `spec.image`, or set a newer release.",
       NewSpecFails:
-        "A pod has been failing with a changed spec for a minute. Revert the change, or correct what the message names.",
+        "A pod with a changed spec fails a minute after its creation, or finds no machine for ten minutes. Revert the change, or correct what the message names.",
       ChildNotOwned:
         "An object with a child's name exists and has another owner. Delete or rename it, or rename the ArchiveNode.",
     },

@@ -45,7 +45,7 @@ const wordsOf = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/)
 const PASSING = wordsOf(`Pending Progressing Starting PodsStarting Propagating Checking Joining BlockPending
   ReplicasSynced/PrimaryUnavailable`);
 /** These may take hours. Of a stopped rollout, only the archive that has failed is a problem. */
-const LENGTHY = wordsOf(`Resizing CopyingFiles Copying Verifying Loading Restoring Running Leaving
+const LENGTHY = wordsOf(`Updating Resizing CopyingFiles Copying Verifying Loading Restoring Running Leaving
   WaitsForTurn WaitsForWave RolloutPaused RolloutStopped`);
 /** Nothing has failed here, or somebody has to decide. These count whatever the status of the condition is. */
 const WARNINGS = wordsOf(`IdentityNotExported ConsentPending DecisionPending DiscoveryLimited DeclaredTwice Inherited

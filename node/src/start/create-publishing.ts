@@ -73,9 +73,10 @@ export function createPublishing(parts: PublishingParts) {
     isVolumeLost,
   });
   lastingWarnings.onDismissed(publisher.keysChanged);
-  // It signs no record meanwhile, so one that appears has come back from a holder.
+  // It signs no first record meanwhile, so each one has come back from a holder. A collection without one may be lost.
   store.onChange(() => {
-    if (isVolumeLost() && store.allOwn().length > 0)
+    const isBack = ({ name }: { readonly name: string }) => store.own(name) !== undefined;
+    if (isVolumeLost() && store.allOwn().length > 0 && services.collectionList.own().every(isBack))
       lastingWarnings.dismiss("volume-lost").catch((err: unknown) => logger.warn({ err }, "cannot end volume-lost"));
   });
   const rollback = new RollbackCheck({ ...parts, ownIds, dataDir: parts.config.dataDir, peers: ofOwner });

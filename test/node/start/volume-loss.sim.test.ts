@@ -65,21 +65,32 @@ test("a dismissal lasts while the archive stays empty", async () => {
   expect(await isLost(zero)).toBe(false);
 });
 
-test("a mirror keeps its files, and the rebuild from it ends the problem", async () => {
-  await using stack = new AsyncDisposableStack();
-  const { archive, zero, partner, peers } = await withPartner(stack);
-  await archive.publish({ hadFiles: true, peers });
-  const consent = { deletions: true, fewerCopies: true };
-  await partner.place.ask("mirror-add", { name: "copy", peer: zero.place.node.nodeId, collection: "default", consent });
-  await partner.untilShown("copy", own.urls[0]);
-  await partner.stop();
-  await loseVolume(zero);
-  const api = await zero.start();
-  expect(await isLost(zero)).toBe(true);
-  await partner.start();
-  await world.pass("5m");
-  expect([await isLost(zero), await api.hashes(), await partner.stores(own)]).toEqual([false, [own.sha256], true]);
-});
+test.each([false, true])(
+  "a mirror brings its collection back, which is enough unless there is another: %s",
+  async (hasOther) => {
+    await using stack = new AsyncDisposableStack();
+    const { archive, zero, partner, peers } = await withPartner(stack);
+    await archive.publish({ hadFiles: true, peers });
+    const consent = { deletions: true, fewerCopies: true };
+    await partner.place.ask("mirror-add", {
+      name: "copy",
+      peer: zero.place.node.nodeId,
+      collection: "default",
+      consent,
+    });
+    await partner.untilShown("copy", own.urls[0]);
+    await partner.stop();
+    await loseVolume(zero);
+    const api = await zero.start();
+    expect(await isLost(zero)).toBe(true);
+    if (hasOther) await zero.place.ask("collection-add", { name: "other", access: "Private" });
+    await partner.start();
+    await world.pass("5m");
+    expect([await isLost(zero), await api.hashes(), await partner.stores(own)]).toEqual([hasOther, [own.sha256], true]);
+    await zero.place.ask("collection-restore", { address: partner.node.url });
+    expect(await isLost(zero)).toBe(false);
+  },
+);
 
 test.each(["at the start", "on request"])("a restore %s ends it", async (when) => {
   await using stack = new AsyncDisposableStack();

@@ -127,7 +127,7 @@ export async function restoreMissing(parts: RestoreMissingParts, signal: AbortSi
     parts.onProgress(progress);
   });
   await reportTakedowns(parts.services, { from: parts.from, archive: backup.archive, files: takedowns }, signal);
-  await parts.lastingWarnings.dismiss("volume-lost");
+  if (progress.failed === 0) await parts.lastingWarnings.dismiss("volume-lost");
   const locked = lockedSecretsMessage(parts.secrets, parts.services.settings);
   const messages = [doubt, progress.message, secretsProblem, locked].filter((message) => message !== undefined);
   if (messages.length === 0) return progress;

@@ -87,7 +87,7 @@ export class NodeState {
     return this.#degrading.some(({ code, read }) => code === "replica-outdated" && read() !== undefined);
   }
 
-  /** Whether this read replica was down for too long to serve readers. It stays ready, so that it can be promoted. */
+  /** Whether this read replica was down for too long to serve readers. */
   get isStale(): boolean {
     return this.#others.some(({ code, read }) => code === "replica-stale" && read() !== undefined);
   }

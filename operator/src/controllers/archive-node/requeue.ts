@@ -10,7 +10,7 @@ import type { PromotionStep } from "./promotion/promotion-step.ts";
 import { CLAIM_RECHECK_MS } from "./references/source-claims.ts";
 import type { RolloutStep } from "./rollout/pod-order.ts";
 import type { Blocked } from "./status/blocked.ts";
-import { KEEPS_FAILING_MS } from "./status/rollout-wait.ts";
+import { isInGrace } from "./status/rollout-wait.ts";
 import { TAKES_LONG_MS } from "./status/status.ts";
 import type { VolumeGrowth } from "./volumes/volume-growth.ts";
 
@@ -76,8 +76,8 @@ const MISSING_RECHECK_MS = 2_000;
 
 /** No event fires when something takes too long, so the reconciler requeues itself. */
 function recheckMs({ conditions = [] }: ArchiveNodeStatus, observed: ObservedState, now: Date): number {
-  const mayKeepFailing = observed.pods.some(
-    ({ problem, createdAt }) => problem !== "" && now.getTime() - Date.parse(createdAt) < KEEPS_FAILING_MS,
+  const mayKeepFailing = [...observed.pods, ...(observed.readers?.pods ?? [])].some(
+    (pod) => pod.problem !== "" && isInGrace(pod, now),
   );
   const isInProgress = mayKeepFailing || conditions.some(({ reason }) => reason === "Progressing");
   const since = conditions.find(({ type, status }) => type === "Available" && status === "False")?.lastTransitionTime;

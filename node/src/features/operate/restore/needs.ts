@@ -10,6 +10,7 @@ export const NEEDS = [
   "history",
   "identityExports",
   "inheritedRules",
+  "lastingWarnings",
   "nodeId",
   "recovery",
   "restores",

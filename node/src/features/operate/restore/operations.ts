@@ -15,7 +15,7 @@ import { atHolders, combined, ofWithdrawnFile } from "../../curate/takedowns/con
 import type { Services } from "../../services.ts";
 import { checkNotErased, type ErasedNeeds, type ReasonNeeds, recoveryEffects } from "./recovery-effects.ts";
 
-type Needs = ErasedNeeds & Pick<Services, "access" | "recovery" | "identityExports" | "nodeId">;
+type Needs = ErasedNeeds & Pick<Services, "access" | "recovery" | "identityExports" | "lastingWarnings" | "nodeId">;
 type PreviewNeeds = Needs &
   ReasonNeeds &
   Pick<Services, "collectionHolders" | "copies" | "collectionList" | "inheritedRules" | "withdrawnPages">;
@@ -100,7 +100,11 @@ export const RESTORE_OPERATIONS = {
     role: "administrator",
     // It reads the list of files of every collection.
     timeoutMs: 30 * 60_000,
-    run: ({ recovery }, mirror, { author, signal }) => recovery.restoreFrom(mirror, author, signal).catch(refuse),
+    run: async ({ recovery, lastingWarnings }, mirror, { author, signal }) => {
+      const collections = await recovery.restoreFrom(mirror, author, signal).catch(refuse);
+      if (collections.length > 0) await lastingWarnings.dismiss("volume-lost");
+      return collections;
+    },
     audit: "by-service",
     http: `POST ${PATH}`,
   }),

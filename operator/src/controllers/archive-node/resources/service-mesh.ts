@@ -4,8 +4,10 @@
  * @see https://istio.io/latest/docs/ambient/usage/networkpolicy
  */
 import { LABEL_VALUES, LABELS } from "@archivestream/crds";
+import { PORTS } from "@archivestream/node/contract";
 import { podSelector } from "../../../cluster/ownership.ts";
 import type { EffectiveNode } from "../effective.ts";
+import { maskedPeers } from "./extra-rules.ts";
 
 /** In ambient mode, all traffic between pods has this port, so rules for other ports do not restrict it. */
 const HBONE = 15_008;
@@ -13,20 +15,29 @@ const ISTIOD = 15_012;
 /** Of a sidecar: merged with those of the pod, and its own. */
 const METRICS = [15_020, 15_090];
 
+/** In ambient mode, the kubelet's probes come from these addresses. */
+const PROBES = ["169.254.7.127/32", "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"].map((cidr) => ({
+  ipBlock: { cidr },
+}));
+
 const ALL_PODS = { namespaceSelector: {} };
 const tcp = (...ports: readonly number[]) => ports.map((port) => ({ protocol: "TCP", port }));
 
 /**
  * The tunnel reaches every port of a pod. Those of the node are public or require the operator's certificate, but those
- * of a sidecar may rely on the policy. Probes need no rule for the link-local address of ambient mode, because their port
- * is open to all addresses.
+ * of a sidecar may rely on the policy, and so do named sources.
  */
 export function meshIngress({ name, spec }: EffectiveNode, operatorPods: object): readonly object[] {
-  const hasSidecars = (spec.podTemplate?.sidecars ?? []).length > 0;
+  const sources = spec.networkPolicy?.from ?? {};
+  const isLimited = (spec.podTemplate?.sidecars ?? []).length > 0 || Object.keys(sources).length > 0;
   const ownPods = { podSelector: { matchLabels: podSelector(name) } };
   return [
-    { from: hasSidecars ? [operatorPods, ownPods] : [ALL_PODS], ports: tcp(HBONE) },
-    { from: [ALL_PODS], ports: tcp(...METRICS) },
+    { from: isLimited ? [operatorPods, ownPods] : [ALL_PODS], ports: tcp(HBONE) },
+    // A sidecar's metrics include those of the pod.
+    sources.metrics === undefined
+      ? { from: [ALL_PODS], ports: tcp(...METRICS) }
+      : { from: [...maskedPeers(sources.metrics), ownPods], ports: tcp(...METRICS) },
+    ...(sources.metrics === undefined ? [] : [{ from: PROBES, ports: tcp(PORTS.metrics) }]),
   ];
 }
 

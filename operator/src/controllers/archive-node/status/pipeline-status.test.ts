@@ -52,6 +52,36 @@ describe("after a change of the pods", () => {
     const stalled = statusOf({ status, ...withPod(61, "keeps crashing") });
     expect(summary({ ...withPod(90, ""), status: stalled })).toBe("Stalled NewSpecFails");
     expect(summary({ status: stalled })).toBe("Ready");
+    expect(summary({ ...withPod(90, "keeps crashing"), spec: {}, status: stalled })).toBe("NotAvailable");
+  });
+
+  test("so is a cache replica, which gets the change first", () => {
+    const failing = { ...POD, name: "alpha-reader-0", revision: "2", ready: false, problem: "keeps crashing" };
+    const readers = { statefulSet: applied, pods: [failing], leavingPods: [], claims: [] };
+    expect(summary({ observed: { readers } })).toBe("Stalled NewSpecFails");
+  });
+
+  test("an image that a webhook has rewritten is no reason to wait", () => {
+    const statefulSet = { ...SET, image: "mirror.test/archive-node:1.2.3", podsHash: "same" };
+    expect(summary({ input: { podsHash: "same" }, observed: { statefulSet } })).toBe("Ready");
+  });
+
+  test("a rollout of several pods takes long only if one of them does", () => {
+    const ago = (seconds: number) => new Date(NOW.getTime() - seconds * 1_000).toISOString();
+    const conditions = (status.conditions ?? []).map((one) =>
+      one.type === "Ready"
+        ? { ...one, status: "False" as const, reason: "Updating", lastTransitionTime: ago(300) }
+        : one,
+    );
+    const reasonAt = (ageSeconds: number) => {
+      const starting = { ...POD, name: "alpha-1", uid: "q", revision: "2", ready: false, createdAt: ago(ageSeconds) };
+      const observed = { statefulSet: { ...applied, specReplicas: 2, replicas: 2 }, pods: [POD, starting] };
+      return condition(
+        statusOf({ spec: { ...spec, replicas: 2 }, status: { ...status, conditions }, observed }),
+        "Reconciling",
+      )?.reason;
+    };
+    expect([reasonAt(10), reasonAt(70)]).toEqual(["Progressing", "TakesLong"]);
   });
 });
 

@@ -1,7 +1,7 @@
 /** Says in the conditions what the replacement of an archive's pods waits for, and how to go on. Pure. */
 import { type Condition, REVERT, withFirstStep } from "@archivestream/crds";
 import type { EffectiveNode } from "../effective.ts";
-import type { ObservedPod, ObservedState } from "../observed.ts";
+import type { ObservedPod, ObservedPods, ObservedState } from "../observed.ts";
 import type { RolloutStep, RolloutWait } from "../rollout/pod-order.ts";
 import { type Decision, verdict } from "./verdict.ts";
 
@@ -13,6 +13,8 @@ interface ChangeInput extends Input {
   readonly node: EffectiveNode;
   readonly observed: ObservedState;
   readonly hasStartedBefore?: boolean;
+  readonly podsHash?: string | undefined;
+  readonly keepsPods?: boolean;
 }
 
 /**
@@ -31,12 +33,24 @@ export function failedChangeText(input: ChangeInput): string | undefined {
 function failedChange(input: ChangeInput): { readonly pod?: ObservedPod | undefined; readonly wait?: RolloutWait } {
   if (input.hasStartedBefore !== true) return {};
   const { wait } = input.podRollout ?? {};
-  if (wait?.reason !== "NewSpecFails") return { pod: lastChangedPod(input) };
+  if (wait?.reason !== "NewSpecFails")
+    return { pod: lastChangedPod(input, input.observed) ?? lastChangedPod(input, input.observed.readers) };
   return { pod: input.observed.pods.find(({ name }) => name === wait.pod), wait };
 }
 
 /** A registry or a scheduler may fail for a moment, and pipelines give up at once on `Stalled`. */
-export const KEEPS_FAILING_MS = 60_000;
+const GRACE_MS = { usual: 60_000, forMachine: 600_000 } as const;
+
+/** Whether its problem may still pass. A cluster may need minutes to add a machine. */
+export function isInGrace({ createdAt, isUnscheduled }: ObservedPod, now: Date): boolean {
+  return now.getTime() - Date.parse(createdAt) < (isUnscheduled ? GRACE_MS.forMachine : GRACE_MS.usual);
+}
+
+/** Whether the cache does not show the StatefulSet that this reconcile has applied yet. A webhook may rewrite its image. */
+export function isTemplateBehind({ node, observed: { statefulSet: set }, podsHash, keepsPods }: ChangeInput): boolean {
+  if (set === undefined || keepsPods === true) return false;
+  return podsHash === undefined ? set.image !== node.image : podsHash !== set.podsHash;
+}
 
 /** It stays while a pod that crashes is restarted. */
 export function failingSpec(
@@ -45,8 +59,10 @@ export function failingSpec(
 ): Decision | undefined {
   const { pod } = failedChange(input);
   const stored = before.find(({ type, reason }) => type === "Stalled" && reason === "NewSpecFails");
-  if (pod === undefined || input.node.spec.suspend === true) return undefined;
-  const isFailing = input.now.getTime() - Date.parse(pod.createdAt) >= KEEPS_FAILING_MS;
+  // The pod says nothing about a later change, such as the revert.
+  const isLatest = !isTemplateBehind(input) && input.observed.statefulSet?.upToDate === true;
+  if (pod === undefined || !isLatest || input.node.spec.suspend === true) return undefined;
+  const isFailing = !isInGrace(pod, input.now);
   const message = pod.problem === "" ? stored?.message : failedChangeText(input);
   return isFailing && message !== undefined ? verdict("Stalled", "True", "NewSpecFails", message) : undefined;
 }
@@ -55,7 +71,8 @@ export function failingSpec(
  * A failing pod for which no other waits, such as the only one. A revision becomes the current one when all pods are ready
  * with it, but some versions of Kubernetes omit that with `OnDelete`.
  */
-function lastChangedPod({ node, observed: { statefulSet: set, pods } }: ChangeInput): ObservedPod | undefined {
+function lastChangedPod({ node }: ChangeInput, observed: ObservedPods | undefined): ObservedPod | undefined {
+  const { statefulSet: set, pods = [] } = observed ?? {};
   if (set === undefined || node.updateStrategy === "OnDelete") return undefined;
   const { updateRevision, currentRevision = updateRevision } = set;
   if (currentRevision === updateRevision) return undefined;

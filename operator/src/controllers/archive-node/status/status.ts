@@ -20,14 +20,14 @@ import { mergeConditions, type Verdict, wholeSeconds } from "../../../model/ksta
 import { primaryPod } from "../../../model/primary-record.ts";
 import type { ContestedField } from "../children/contested-fields.ts";
 import { effectiveValues } from "../defaults.ts";
-import { podResponses, primaryResponse, reportOf } from "../observed.ts";
+import { type ObservedPod, podResponses, primaryResponse, reportOf } from "../observed.ts";
 import { primaryStatus } from "../promotion/promotion-status.ts";
 import { hasMtls } from "../resources/ports.ts";
 import { missingPods } from "./available-condition.ts";
 import { backupGate, backupStatus, restoredStatus } from "./backup-condition.ts";
 import { type ConditionInput, decideConditions } from "./conditions.ts";
 import { replicasCondition } from "./replicas-condition.ts";
-import { withRolloutWait } from "./rollout-wait.ts";
+import { isTemplateBehind, withRolloutWait } from "./rollout-wait.ts";
 import { sourcesStatus } from "./sources.ts";
 import { roundedSize, smallestCapacity } from "./storage-conditions.ts";
 import { pendingEntries, type SyncInput, trustCondition } from "./sync-conditions.ts";
@@ -262,12 +262,9 @@ function servingVerdict(
 
 /** Pipelines take `Ready` for the success of a change, so it waits for the pods, unless the user has chosen to keep them. */
 function outdatedPods(input: ConditionInput): string | undefined {
-  const { node, observed, podsHash, keepsPods } = input;
-  const { statefulSet: set } = observed;
-  if (set === undefined || node.updateStrategy === "OnDelete" || node.spec.suspend === true) return undefined;
-  // The cache shows the StatefulSet that this reconcile has applied only later.
-  const isBehind = keepsPods !== true && (set.image !== node.image || (podsHash ?? set.podsHash) !== set.podsHash);
-  return isBehind ? `0 of ${node.replicas} pods updated` : unreplacedPods(input);
+  const { node } = input;
+  if (node.updateStrategy === "OnDelete" || node.spec.suspend === true) return undefined;
+  return isTemplateBehind(input) ? `0 of ${node.replicas} pods updated` : unreplacedPods(input);
 }
 
 function awaitsAddress({ node, observed }: ConditionInput): boolean {
@@ -299,7 +296,7 @@ function reconcilingVerdict(
   const { node, observed, now } = input;
   if (node.spec.suspend === true || ready.reason === "Stalled") return undefined;
   const isLate = unreadySince !== undefined && now.getTime() - Date.parse(unreadySince) >= TAKES_LONG_MS;
-  const reason = isLate && ready.status !== "True" ? "TakesLong" : "Progressing";
+  const reason = isLate && ready.status !== "True" && !isAdvancing(input) ? "TakesLong" : "Progressing";
   if ((observed.facts.heldBack ?? []).length > 0)
     return { type: "Reconciling", status: "True", reason: "HeldBack", message: HELD_BACK };
   const [contested] = input.contested ?? [];
@@ -309,6 +306,18 @@ function reconcilingVerdict(
   if (ready.status !== "True") return progressing(withRolloutWait(ready.message, input));
   const rest = unreplacedPods(input);
   return rest === undefined ? undefined : progressing(withRolloutWait(rest, input));
+}
+
+/** Several pods are replaced one after the other, which takes long only if one of them does. */
+function isAdvancing(input: ConditionInput): boolean {
+  const { node, observed, now } = input;
+  const isRecent = ({ createdAt, readySince = createdAt }: ObservedPod) =>
+    now.getTime() - Date.parse(readySince) < TAKES_LONG_MS;
+  const { pods } = observed;
+  if (node.replicas <= 1 || !pods.some(({ ready }) => ready) || pods.some((pod) => !pod.ready && !isRecent(pod)))
+    return false;
+  const isReplacing = node.updateStrategy !== "OnDelete" && !isRolledOut(node, observed);
+  return (isReplacing && missingPods(input, undefined)?.reason !== "PodsNotCreated") || pods.some(isRecent);
 }
 
 function unreplacedPods({ node, observed }: ConditionInput): string | undefined {

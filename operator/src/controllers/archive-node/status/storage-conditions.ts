@@ -62,7 +62,7 @@ function emptyVerdict(
   const isKnown = status !== undefined && status.phase !== "Starting";
   const wasEmpty = before.some(({ type, reason }) => type === "StorageReady" && reason === "StartedEmpty");
   if (!(isKnown ? status.isVolumeLost === true : wasEmpty)) return undefined;
-  const message = `the archive had files, and has started on an empty volume, so it copies nothing and tells its mirrors nothing; restore a backup, or rebuild it with kubectl archive collection ${node.name} restore ADDRESS; to go on without the files and their takedowns, dismiss volume-lost, which kubectl archive decision ${node.name} list shows`;
+  const message = `the archive had files, and has started on an empty volume, so its policies other than mirrors copy nothing, and its holders are told nothing; restore a backup, or rebuild it with kubectl archive collection ${node.name} restore ADDRESS; to go on without the files and their takedowns, dismiss volume-lost, which kubectl archive decision ${node.name} list shows`;
   return verdict("StorageReady", "False", "StartedEmpty", message);
 }
 
