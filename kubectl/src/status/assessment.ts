@@ -188,9 +188,9 @@ function issuesOf(object: KubeObject, isAsleep: boolean, nowMs: number): readonl
   const unhealthy = (object.status?.conditions ?? [])
     .filter((one) => isUnhealthy(object, one) || isIn(WARNINGS, one))
     .sort((one, other) => SUMMARIES.indexOf(one.type) - SUMMARIES.indexOf(other.type));
-  const causes = unhealthy.filter(
-    (one, index) => !one.message || unhealthy.findIndex(({ message }) => message === one.message) === index,
-  );
+  const repeats = ({ type, message = "" }: Condition, { message: earlier = "" }: Condition) =>
+    message !== "" && (SUMMARIES.includes(type) ? earlier.includes(message) : earlier === message);
+  const causes = unhealthy.filter((one, index) => !unhealthy.slice(0, index).some((earlier) => repeats(one, earlier)));
   return causes.flatMap((condition) => {
     const isGate = ready?.status !== "True" && (condition.message === ready?.message || condition.type === "Ready");
     // Such as the claim for which a pod waits.

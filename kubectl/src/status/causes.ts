@@ -102,7 +102,7 @@ function withoutBlockedPods(object: KubeObject, causes: readonly Issue[]): reado
   if (secret === undefined || !lacksContainerConfig(message)) return causes;
   const remedy = advisesRevert(message) ? `${REVERT}; or ${secret.remedy}` : secret.remedy;
   return causes
-    .filter(({ condition, reason }) => condition !== "Available" && reason !== "TakesLong")
+    .filter(({ condition, reason }) => condition !== "Available" && reason !== "TakesLong" && reason !== "NewSpecFails")
     .map((one) => (one === secret ? { ...one, remedy } : one));
 }
 

@@ -9,7 +9,7 @@ import { type Issue, SEVERITIES } from "./issue.ts";
 type Finding = Pick<Issue, "condition" | "reason" | "severity">;
 
 const POD_FAILURES =
-  "Available/MinimumReplicasUnavailable Available/PodsNotCreated Available/PodsStarting Ready/PodsMissing";
+  "Available/MinimumReplicasUnavailable Available/PodsNotCreated Available/PodsStarting Ready/PodsMissing Stalled/NewSpecFails";
 
 const CHAINS: readonly (readonly string[])[] = [
   [

@@ -66,7 +66,7 @@ function needsOf(archive: DescribedArchive): NodeServices {
     archiveState: () => archive,
     copies: { summaries: () => archive.copySummaries },
     mirrors: { list: async () => mirrors },
-    collectionHolders: { full: () => [], plain: () => [] },
+    collectionHolders: { full: () => [], plain: () => [], known: () => [] },
     policyProgress: { sources: { consents: { list: () => [] }, holders: { widening: () => [] } } },
     mirrorFiles: async () => undefined,
     groups: { views: () => [] },

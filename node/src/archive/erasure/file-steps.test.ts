@@ -13,7 +13,7 @@ test.each([
   const parts = {
     services: {
       collectionList: { own: () => [{ name: "town" }], lifecycleOf: () => ({ is: "open" }) },
-      history: { state: async () => ({ isHeld: false, cause: "takedown" }) },
+      history: { state: async () => ({ isHeld: false, cause: "takedown" }), keptFile: async () => undefined },
       withdrawals: { mayKeepOldIndex: () => facts.hasOldIndex, isAnyStored: async () => false },
       trials: { parentOf: (name: string) => name },
       erasureStore: { saveRewrite: async (one: unknown) => saved.push(one), get: () => undefined, chainOf: () => [] },

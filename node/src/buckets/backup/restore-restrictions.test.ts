@@ -28,7 +28,7 @@ test.each<[string, readonly object[], readonly object[], readonly string[]]>([
     "replaced file goes with the longer one",
     [],
     [REPLACED, takenDown(LONG)],
-    [erased(LONG), `${SHORT} replaced erased returned`],
+    [erased(LONG), `${SHORT} quarantined trash returned`],
   ],
   [
     "replaced file is taken down in the same second",
@@ -63,6 +63,7 @@ test.each<[string, readonly object[], readonly object[], readonly string[]]>([
     collections: { totals: async () => new Map() },
     collectionList: { all: () => [] },
     edits: { write: async () => undefined },
+    history: { state: async () => ({ isShown: true, hasBytes: true, mayCopyElsewhere: true }) },
     withdrawals: { withdraw },
   } as unknown as RestoreTarget["services"];
   await applyRestrictions({ journal, services }, textOf(restrictions));
