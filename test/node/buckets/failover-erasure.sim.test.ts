@@ -4,6 +4,7 @@
  * @module-tag system
  * @module-tag gate
  */
+import { rm } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { type SampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { simulatedBucket } from "../../testkit/simulation/bucket.ts";
@@ -92,6 +93,11 @@ test.for(["imported", "dismissed"])("erasures wait until the files of a lost pri
     await untilErasure(one, erasure, "incomplete", "other-collection");
     await one.api.withdraw(byFormer.sha256, "found");
   } else await one.place.ask("unknown-files-dismiss", {});
+  // Its volume has the page until it returns with a new one.
+  await untilErasure(one, erasure, "waiting", "replica");
+  await rm(zero.place.dataDir, { recursive: true });
+  world.heal();
+  await start(zero);
   await untilErasure(one, erasure, "complete");
   expect(await storedWith(stage, ann)).toHaveLength(choice === "imported" ? 0 : 1);
   expect(await untilErasure(one, earlier, "complete")).toMatchObject({ completedAt });

@@ -325,6 +325,8 @@ test("when the former primary's volume is given up, deletions go on, and its las
   await stage.remove(one, erased);
   await stage.giveUpFormer();
   await until("the deletion", async () => !(await stage.hasObject(erased)));
+  // They are listed at the end of the pass that has deleted the file.
+  await until("the list", async () => (await one.place.ask("unknown-files", {})).length > 0);
   expect(await one.place.ask("unknown-files", {})).toMatchObject([{ hash: added.sha256 }]);
   await one.place.ask("unknown-files-import", { collection: "found" });
   expect(await servedHash(one, added, "found")).toBe(added.sha256);

@@ -105,8 +105,8 @@ export const EDIT_STATES: readonly EditState[] = [
     merge: latestPresenceWins,
     liveRestore: "restrictions",
     fromOtherHistory: (other, own) => {
-      if (own && membersOf(own)["isEnded"] !== true) return own;
       if (membersOf(other)["isEnded"] === true) return other;
+      if (own && membersOf(own)["isEnded"] !== true) return own;
       return other && { ...membersOf(other), skipsHolders: false, needsConfirmation: true };
     },
     contents: "[erasures of pages](erasure.md)",

@@ -93,26 +93,26 @@ export class ErasurePass {
     const findings = await this.#work(active, signal);
     // Last, because a file with the page may have been deleted during this pass.
     const after = await this.#parts.leftInObjectStore(signal);
-    await this.#addOtherVolumes(findings, active);
     const unseen = [after, before].find((kind) => kind === "unmerged" || kind === "unknown-files");
-    for (const one of active) {
-      if (findings.has(erasureKey(one))) {
-        this.#textWaits.restart(one);
-        continue;
-      }
+    const others = active.filter((one) => !findings.has(erasureKey(one)));
+    for (const one of active) if (findings.has(erasureKey(one))) this.#textWaits.restart(one);
+    for (const one of others) {
       // Files that the archive has never seen may have arrived after an erasure was complete.
       const isDeleting = after === "inherited-deletions" || (after === "deletions" && one.completedAt === undefined);
       const kind = unseen ?? (isDeleting ? "deletions" : undefined);
       if (kind !== undefined) note(findings, erasureKey(one), [{ kind }]);
-      else if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
     }
+    await this.#addLastWaits(findings, others, signal);
     return findings;
   }
 
-  async #addOtherVolumes(findings: Findings, active: readonly Erasure[]): Promise<void> {
+  /** The text comes last, because each check of it may rewrite a database. */
+  async #addLastWaits(findings: Findings, active: readonly Erasure[], signal: AbortSignal): Promise<void> {
     const finishing = finishingOf(active, findings);
     const volumes = finishing.length === 0 ? [] : ((await this.#parts.otherVolumes?.()) ?? []);
     if (volumes.length > 0) for (const one of finishing) note(findings, erasureKey(one), volumes);
+    for (const one of active.filter((erasure) => !findings.has(erasureKey(erasure))))
+      if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
   }
 
   async #work(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {
