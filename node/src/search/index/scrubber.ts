@@ -135,6 +135,7 @@ export class Scrubber {
       if (this.#canRewrite(file)) {
         this.#database.exec("DROP TABLE IF EXISTS filler; VACUUM");
         this.#freePages = "clean";
+        this.#rewritten = { withdrawal, isComplete: false };
       } else if (this.#freePages !== "clean") this.#overwriteFreePages();
       if (this.#freePages !== "clean") return true;
       this.#cleaned = withdrawal;
