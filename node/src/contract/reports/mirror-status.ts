@@ -44,7 +44,10 @@ export const PendingConsentSchema = Type.Union([
     from: CollectionRulesSchema,
     to: CollectionRulesSchema,
     fromTrash: Type.Optional(
-      Type.Boolean({ description: "The owner restored the collection from its trash. `from` applied before that." }),
+      Type.Boolean({
+        description:
+          "The owner restored the collection from its trash, or declared it again. `from` applied before that.",
+      }),
     ),
     mayBeLost: Type.Optional(
       Type.Boolean({ description: "The owner did not know all restrictions in force here, so it may not want this." }),

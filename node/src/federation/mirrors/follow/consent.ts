@@ -209,7 +209,9 @@ function openingConsent(
   const from = beforeTrash?.rules ?? inForce;
   const { files, pages, examples, digest, restrictedFiles } = reopenings;
   if (!opens(inForce, to) && files + pages === 0) return [];
-  const restored = beforeTrash ? ["show the collection again, which its owner has brought back"] : [];
+  const restored = beforeTrash
+    ? ["show the collection again, which its owner restored from its trash or declared again"]
+    : [];
   const changes = [...restored, ...(opens(from, to) ? [rulesChange(from, to)] : []), ...reopened(reopenings)];
   const summary = changes.join(", and ");
   const details = {
