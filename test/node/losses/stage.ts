@@ -137,6 +137,9 @@ export class Stage {
     const informed = this.informedIn(combination);
     await Promise.all(informed.map((archive) => archive.start()));
     for (const holder of informed.slice(1)) await holder.untilMirror(this.copy, { state: "Following" });
+    // A restored copy waits for its holder.
+    if (combination.owner === "rehearsed" && combination.holder === "away")
+      await this.owner.place.ask("collection-reopen", { name: COLLECTION });
     await this.#make(combination.restriction);
     for (const holder of informed.slice(1)) await holder.untilShown(this.copy, PAGE, false);
     // The manual promises that backups have a restriction "within seconds".
