@@ -111,6 +111,27 @@ test.each(["at the start", "on request"])("a restore %s ends it", async (when) =
   expect([await isLost(zero), await api.hashes()]).toEqual([false, [own.sha256]]);
 });
 
+test("superseding its backup ends it, and a name that is left from an earlier loss does not", async () => {
+  await using stack = new AsyncDisposableStack();
+  const destination = stack.use(await simulatedBucket()).secrets.all;
+  const archive = stack.use(await operatedArchive(1, { backup: { destination, schedule: "0 0 1 7 *" } } as never));
+  const [zero] = archive.members as [OperatedMember];
+  await (await zero.start()).upload(own.bytes);
+  await zero.place.command("backup");
+  const earlier = "2020-01-01T00:00:00Z";
+  await archive.publish({ hadFiles: true, requests: { supersede: [earlier] } });
+  await loseVolume(zero);
+  await zero.start();
+  await world.pass("1m");
+  await archive.publish({ hadFiles: true, requests: { backup: "1", supersede: [earlier] } });
+  const { backup } = await zero.until("a backup", (status) => status.backup?.requested?.state === "Succeeded");
+  expect(await isLost(zero)).toBe(true);
+  const lost = backup?.uncontinued?.map((one) => one.backup) ?? [];
+  await archive.publish({ hadFiles: true, requests: { supersede: [earlier, ...lost] } });
+  await world.pass("1m");
+  expect(await isLost(zero)).toBe(false);
+});
+
 test.each(["runs", "returns later"])("a replica that %s refills it without a person", async (replica) => {
   await using stack = new AsyncDisposableStack();
   const archive = stack.use(await operatedArchive(2));

@@ -71,6 +71,8 @@ interface Omissions {
 
 interface MadeBackup extends Omissions {
   readonly name: string;
+  /** Whether it supersedes a backup whose files or key the archive lacks. */
+  readonly acceptsLoss: boolean;
 }
 
 interface Sending extends BackupParts {
@@ -125,7 +127,8 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   onFindings(
     await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, missingKey, lastUnchecked }, archive),
   );
-  return { name: at, ...omissions };
+  const acceptsLoss = uncontinued.length < compared.uncontinued.length || missingKey !== compared.missingKey;
+  return { name: at, acceptsLoss, ...omissions };
 }
 
 /** For the backups of earlier versions, so that their files are counted only once. */

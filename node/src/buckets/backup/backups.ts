@@ -489,7 +489,7 @@ async function attempt(
     const { backUp } = await import("./back-up.ts");
     const expire: ExpiryStep = async (deletion) => secrets.damage === undefined && unlessRead(deletion);
     const collections = collectionList.declared();
-    const { name, damaged, leftAtSources, listsProblem } = await backUp(
+    const { name, acceptsLoss, damaged, leftAtSources, listsProblem } = await backUp(
       {
         ...run,
         collections,
@@ -501,8 +501,7 @@ async function attempt(
       },
       signal,
     );
-    // Whoever supersedes a backup has accepted the loss of its files.
-    if (run.supersede?.length) await parts.lastingWarnings.dismiss("volume-lost");
+    if (acceptsLoss) await parts.lastingWarnings.dismiss("volume-lost");
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
     logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
     if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)
