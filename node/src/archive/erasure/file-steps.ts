@@ -57,8 +57,10 @@ export interface StepParts {
 
 type CopyParts = { readonly services: Pick<StepParts["services"], "erasureStore" | "pageFiles"> };
 
-const isWanted = ({ services }: CopyParts, { collection, erasures }: Rewrite): boolean =>
-  erasures.every((id) => services.erasureStore.isActive({ collection, id }));
+const isWanted = (
+  { services }: { readonly services: Pick<CopyParts["services"], "erasureStore"> },
+  { collection, erasures }: Rewrite,
+): boolean => erasures.every((id) => services.erasureStore.isActive({ collection, id }));
 
 /**
  * Whether an erasure may rewrite files of the collection. It may not in a mirror, in the trash, or while the collection is
@@ -166,14 +168,12 @@ export async function originalsInReview(parts: ReviewParts, { collection, id }: 
 }
 
 /** Whether it waits for review, and would show no more than its last copy. */
-async function isReturnable(
-  { services: { erasureStore, history } }: ReviewParts,
-  original: FileName,
-): Promise<boolean> {
+async function isReturnable(parts: ReviewParts, original: FileName): Promise<boolean> {
+  const { erasureStore, history } = parts.services;
   const { collection } = original;
   const chain = erasureStore.chainOf(original);
   const copy = chain.at(-1)?.copy;
-  if (!chain.every(({ erasures }) => erasures.every((id) => erasureStore.isActive({ collection, id })))) return false;
+  if (!chain.every((rewrite) => isWanted(parts, rewrite))) return false;
   if ((await history.keptFile(original, "trash")) === undefined || !(await history.isUnreviewed(original)))
     return false;
   return copy === undefined || (await history.state({ collection, hash: copy })).hiddenBy === undefined;

@@ -280,8 +280,7 @@ export class Follower implements Component {
 
   #failed(error: unknown): void {
     const reason = messageOf(error);
-    const { isOutdated, isStale } = this.#parts.state;
-    const effect = isOutdated || isStale ? "" : ". Reads still work; uploads are unavailable";
+    const effect = this.#parts.state.refusesReaders ? "" : ". Reads still work; uploads are unavailable";
     this.#reportProblem(`${cannotFollow(reason)}${effect}`);
     // A replica that has never caught up would report archived pages as missing.
     if (this.#parts.memory.hasCaughtUp) this.#ready.resolve();

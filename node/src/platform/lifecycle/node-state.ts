@@ -87,6 +87,10 @@ export class NodeState {
     return this.#degrading.some(({ code, read }) => code === "replica-outdated" && read() !== undefined);
   }
 
+  get refusesReaders(): boolean {
+    return this.isOutdated || this.isStale;
+  }
+
   /** Whether this read replica was down for too long to serve readers. */
   get isStale(): boolean {
     return this.#others.some(({ code, read }) => code === "replica-stale" && read() !== undefined);

@@ -18,7 +18,7 @@ export async function createMetricsApp(options: MetricsAppOptions): Promise<Fast
   const refuseOtherMethods = watchMethods(app);
   await app.register(healthRoutes, {
     phase: () => options.state.probedPhase,
-    isOutdated: () => options.state.isOutdated || options.state.isStale,
+    isOutdated: () => options.state.refusesReaders,
   });
   await app.register(metricsRoutes, { metrics: options.registry });
   refuseOtherMethods();

@@ -239,7 +239,7 @@ export function captureOptions(
 /** For peers, read replicas and probes. */
 export async function addPeerRoutes(app: FastifyInstance, options: PublicAppOptions): Promise<void> {
   const { state } = options;
-  await app.register(healthRoutes, { phase: () => state.phase, isOutdated: () => state.isOutdated || state.isStale });
+  await app.register(healthRoutes, { phase: () => state.phase, isOutdated: () => state.refusesReaders });
   await app.register(async (limited) => {
     await limitUntrusted(limited, options.callerOf, options.untrusted);
     await limited.register(peerRoutes, options);

@@ -5,7 +5,7 @@ import type { NodeState } from "../../platform/lifecycle/node-state.ts";
 import { HttpProblem } from "../responses/problem.ts";
 
 export interface OutdatedOptions {
-  readonly state?: Pick<NodeState, "isOutdated" | "isStale">;
+  readonly state?: Pick<NodeState, "refusesReaders">;
   readonly isMemberProof?: ((offered: string) => boolean) | undefined;
 }
 
@@ -14,7 +14,7 @@ const RETRY_MS = 5_000;
 /** Comes after the forwarding to the primary, which applies its own rules. */
 export function refuseWhileOutdated(app: FastifyInstance, { state, isMemberProof }: OutdatedOptions): void {
   app.addHook("onRequest", (request, _reply, done) => {
-    if (state?.isOutdated !== true && state?.isStale !== true) return done();
+    if (state?.refusesReaders !== true) return done();
     const route = request.routeOptions.url ?? "";
     const isMember =
       Object.values(MEMBER_PATHS).some((path) => route.startsWith(path)) &&

@@ -5,7 +5,6 @@
 
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import { DESCRIPTION } from "../../../archive/collections/collection-list.ts";
-import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import type { Edit, NewEdit } from "../../../archive/edits/edits.ts";
 import { hideFile } from "../../../archive/history/hide-file.ts";
 import { mergePages } from "../../../archive/history/merge-pages.ts";
@@ -44,7 +43,6 @@ export interface ApplyParts {
     | "erasureStore"
     | "withdrawnPages"
   >;
-  readonly changes: Pick<AuditLogService, "record">;
   readonly current: PresentId;
 }
 

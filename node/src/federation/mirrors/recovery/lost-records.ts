@@ -2,8 +2,10 @@
  * Merges the records that holders have and this archive's lineage does not know: its own, after any number of losses, and those of
  * the former owners of its collections. Their restrictions come back, and the next record says so. See `displacedBy`.
  */
+
 import type { ArchiveServices } from "../../../archive/archive.ts";
 import type { PeerCaller } from "../../../archive/caller.ts";
+import type { AuditLogService } from "../../../archive/edits/audit-log.ts";
 import { anySignal } from "../../../platform/lifecycle/any-signal.ts";
 import type { Logger } from "../../../platform/observability/logging.ts";
 import { ReconcileQueue, type Requeue } from "../../../platform/scheduling/reconcile-queue.ts";
@@ -30,6 +32,7 @@ import { type ReturningFiles, returningEdit } from "./returning-files.ts";
 import { type RestrictionParts, takeRestrictions } from "./take-restrictions.ts";
 
 export interface LostRecordsParts extends RestrictionParts {
+  readonly changes: Pick<AuditLogService, "record">;
   readonly services: RestrictionParts["services"] & Pick<ArchiveServices, "mirrorStates">;
   readonly store: RecordStore;
   readonly calls: RecordCalls;

@@ -7,6 +7,7 @@ import type { Language } from "../../../../web/ui/language.ts";
 import type { Decision, DecisionSource } from "../../../operate/decisions/decision.ts";
 import type { ProblemSource } from "../../../operate/status/problems.ts";
 import type { Services } from "../../../services.ts";
+import { someOf } from "./effects.ts";
 import { ERASURE_TEXTS, obstacleText } from "./obstacle-items.ts";
 
 type Needs = Pick<Services, "erasures">;
@@ -82,8 +83,7 @@ function confirmationOf(erasure: ErasureStatus, language: Language): Decision | 
   if (waiting.length === 0) return undefined;
   const isInherited = waiting.some(({ kind }) => kind === "other-history");
   const { happened, follows, label } = ERASURE_TEXTS[language][isInherited ? "confirm" : "extend"];
-  const files = waiting.map(({ subject, hash }) => subject ?? hash);
-  const named = [...files.slice(0, MAX_NAMED), ...(files.length > MAX_NAMED ? ["…"] : [])].join(", ");
+  const named = someOf(waiting.map(({ subject, hash }) => subject ?? hash ?? ""));
   const input = { collection, address, ...(from && { from }), ...(to && { to }), reason };
   return {
     kind: isInherited ? "erasure-inherited" : "erasure-attached",

@@ -19,13 +19,10 @@ export type PageIn = AddressInTime & { readonly collection: string };
 const refusal = (obstacle: ErasureObstacle) =>
   new ErasureError("NOT_REWRITABLE", { cause: obstacleText(obstacle, "en") });
 
-export const erasedIn = ({ erasureStore }: FeatureNeeds, collection: string): readonly PageIn[] =>
-  erasureStore.all().filter((one) => one.collection === collection && erasureStore.isActive(one));
-
 /** Whether an erasure covers the address at any time, or a part of it if it is a prefix. */
 export function isErasedIn(needs: FeatureNeeds, collection: string, page: AddressInTime): boolean {
   const asked = erasedCaptures(page);
-  const erased = erasedIn(needs, collection).flatMap(erasedCaptures);
+  const erased = needs.erasureStore.activeIn(collection).flatMap(erasedCaptures);
   return erased.some(({ keyFrom, keyTo }) => asked.some((one) => one.keyFrom < keyTo && keyFrom < one.keyTo));
 }
 
@@ -41,7 +38,10 @@ export async function revisitsLostWith(
 ): Promise<{ readonly revisits: number; readonly areRevisitsCut: boolean }> {
   const losses: Previewed[] = [];
   for (const [name, own] of Map.groupBy(pages, ({ collection }) => collection))
-    losses.push({ ...(await needs.pageFiles.lossOf(name, own, erasedIn(needs, name), signal)), canUndo: false });
+    losses.push({
+      ...(await needs.pageFiles.lossOf(name, own, needs.erasureStore.activeIn(name), signal)),
+      canUndo: false,
+    });
   const { revisits = 0, areRevisitsCut = false } = combined(losses);
   return { revisits, areRevisitsCut };
 }
@@ -60,7 +60,7 @@ export async function pageErasureEffects(
 ): Promise<Previewed> {
   const { pageFiles, collectionList, copies } = needs;
   const files = await filesToRewrite(needs, collection, page, signal);
-  const erased = erasedIn(needs, collection);
+  const erased = needs.erasureStore.activeIn(collection);
   const isPrivate = collectionList.all().find(({ name }) => name === collection)?.access === "Private";
   const [having, losing] = [new Set<string>(), new Set<string>()];
   for (const file of copies.keepersOf(collection).length === 0 ? [] : files) {

@@ -116,7 +116,7 @@ export const ERASURE_OPERATIONS = {
     output: ErasureStatusSchema,
     ...adminOf("collection"),
     allowsUnknown: "stored",
-    run: async (needs, name, call) => shownTo(call, needs.erasures.status(await stored(needs, name))),
+    run: async (needs, name, call) => shownTo(call, needs.erasures.status(await checkedName(needs, name))),
     http: `GET ${PATH}/:id`,
   }),
   "erasure-skip-holders": operation({
@@ -126,7 +126,7 @@ export const ERASURE_OPERATIONS = {
     output: ErasureStatusSchema,
     ...adminOf("collection"),
     allowsUnknown: "stored",
-    run: async (needs, name, call) => shownTo(call, await needs.erasures.skipHolders(await stored(needs, name))),
+    run: async (needs, name, call) => shownTo(call, await needs.erasures.skipHolders(await checkedName(needs, name))),
     audit: ({ collection }, erasure) => ({
       action: "erase-page",
       collection,
@@ -136,7 +136,7 @@ export const ERASURE_OPERATIONS = {
   }),
 };
 
-async function stored(needs: FeatureNeeds, name: ErasureName): Promise<ErasureName> {
+async function checkedName(needs: FeatureNeeds, name: ErasureName): Promise<ErasureName> {
   await checkStored(needs, name.collection, async () => needs.erasureStore.get(name) !== undefined);
   return name;
 }

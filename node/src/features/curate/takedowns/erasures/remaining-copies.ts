@@ -5,13 +5,13 @@ import type { AddressInTime } from "../../../../model/takedowns/address-in-time.
 import type { Call } from "../../../../operations/operation.ts";
 import type { FeatureNeeds } from "../needs.ts";
 import { collectionsFor, otherManaged } from "../reach.ts";
-import { erasedIn, type PageIn, someOf } from "./effects.ts";
+import { type PageIn, someOf } from "./effects.ts";
 
 /** The erasures of a collection that cover a page's period. */
 function erasedDuring(needs: FeatureNeeds, collection: string, page: AddressInTime): readonly AddressInTime[] {
-  return erasedIn(needs, collection).filter(
-    ({ from = page.from, to = page.to }) => from === page.from && to === page.to,
-  );
+  return needs.erasureStore
+    .activeIn(collection)
+    .filter(({ from = page.from, to = page.to }) => from === page.from && to === page.to);
 }
 
 /** The other collections that show the page, and those of the caller that only hide it, because their files keep it too. */
@@ -42,7 +42,7 @@ export async function sameContentNotes(
   let isCut = false;
   for (const [name, [page = pages[0], ...along]] of Map.groupBy(pages, ({ collection }) => collection)) {
     const others = otherManaged(needs, name, call);
-    const erased = [...pages, ...[name, ...others].flatMap((one) => erasedIn(needs, one))];
+    const erased = [...pages, ...[name, ...others].flatMap((one) => needs.erasureStore.activeIn(one))];
     const found = await needs.withdrawnPages.relatedTo(name, page, { others, along, erased }, call.signal);
     for (const one of found.related) copies.set(nameOf(one), one);
     isCut ||= found.isCut;
