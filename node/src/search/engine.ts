@@ -47,6 +47,10 @@ export interface Indexing {
   readonly textRemovedUpTo: () => number;
   /** The text that was withdrawn up to this sequence number is overwritten on the volume, and deleted in OpenSearch. */
   readonly scrubbedUpTo: () => number;
+  /** No fragment of that text is left in the database. */
+  readonly rewrittenUpTo: () => number;
+  /** Asks for `rewrittenUpTo` to reach a withdrawal that is scrubbed. Repeat it until then. */
+  readonly rewrite: (withdrawal: number) => void;
   /** Call when a file was committed. */
   readonly committed: (sequence: number) => void;
   readonly start: (signal: AbortSignal) => Promise<void>;

@@ -3,10 +3,13 @@
  *
  * @module-tag system
  */
+
 import { existsSync, globSync, mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { expect, test } from "vitest";
+import { DatabaseSync } from "node:sqlite";
+import { expect, test, vi } from "vitest";
 import { ComparisonStore } from "../../../node/src/features/collect/checks/comparison-store.ts";
+import { Indexer } from "../../../node/src/search/index/indexer.ts";
 import { NodeArchive, sampleFile, sha256Of } from "../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
@@ -131,6 +134,33 @@ test.for(["is held", "was just withdrawn", "arrives again"])(
     expect(places()).toEqual([]);
   },
 );
+
+test("an erasure is complete only once a large index has no fragment of the text", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
+  await archive.upload("default", erased, kept);
+  await archive.restart(async () => {
+    using index = new DatabaseSync(join(archive.place.dataDir, "fulltext.db"));
+    index.exec(`PRAGMA secure_delete = OFF; CREATE TABLE ballast (value); CREATE TABLE moved (value);
+      INSERT INTO ballast VALUES (zeroblob(34e6));
+      INSERT INTO moved VALUES ('a row with ${WORD}'), ('another'); DELETE FROM moved WHERE rowid = 1`);
+  });
+  await untilErasure(archive, await erase(archive, url), "complete");
+  expect(storesIn(archive.place.dataDir)).toEqual([]);
+});
+
+test("searches are refused while the rewrite of the index holds up the takedown of a file", async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
+  await archive.upload("default", erased, kept);
+  const search = async () => (await archive.api.get(`/api/v1/search?scope=local&q=${kept.word}`)).text;
+  using isRewriting = vi.spyOn(Indexer.prototype, "isRewriting", "get").mockReturnValue(true);
+  expect(await search()).toContain(kept.urls[0]);
+  await archive.api.withdraw(erased.sha256);
+  expect(await search()).not.toContain(kept.urls[0]);
+  isRewriting.mockReturnValue(false);
+  expect(await search()).toContain(kept.urls[0]);
+});
 
 test("the pictures of the page are deleted although nobody asks for them again", async () => {
   await using cleanUp = new AsyncDisposableStack();

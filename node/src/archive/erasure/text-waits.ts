@@ -5,11 +5,13 @@
 
 import type { OffloadService } from "../services/offload-service.ts";
 import type { SiteListService } from "../services/site-list.ts";
+import type { WithdrawalService } from "../services/withdrawal-service.ts";
 import { type Erasure, erasureKey } from "./erasure-store.ts";
 
 export interface TextWaitsParts {
   readonly services: {
     readonly offloads: Pick<OffloadService, "lastSequence" | "withdrawnAfter">;
+    readonly withdrawals: Pick<WithdrawalService, "textIndex">;
     readonly siteList: Pick<SiteListService, "rewrite">;
   };
   /** The text of the files that were withdrawn up to this sequence has left the volume and the object store. */
@@ -34,12 +36,20 @@ export class TextWaits {
   async isWaiting(erasure: Erasure, signal: AbortSignal): Promise<boolean> {
     const key = erasureKey(erasure);
     if (erasure.completedAt !== undefined && !this.#awaited.has(key)) return false;
-    const { offloads, siteList } = this.#parts.services;
-    const awaited = this.#awaited.get(key) ?? (await offloads.lastSequence(signal));
-    const [next] = await offloads.withdrawnAfter(this.#parts.textGoneUpTo(), 1, signal);
-    const isWaiting = (next !== undefined && next.sequence <= awaited) || !(await siteList.rewrite(signal));
+    const awaited = this.#awaited.get(key) ?? (await this.#parts.services.offloads.lastSequence(signal));
+    const isWaiting = !(await this.#isTextGone(awaited, signal));
     if (isWaiting) this.#awaited.set(key, awaited);
     else this.#awaited.delete(key);
     return isWaiting;
+  }
+
+  async #isTextGone(awaited: number, signal: AbortSignal): Promise<boolean> {
+    const { offloads, siteList, withdrawals } = this.#parts.services;
+    const firstAfter = async (done: number): Promise<number> =>
+      (await offloads.withdrawnAfter(done, 1, signal))[0]?.sequence ?? Number.POSITIVE_INFINITY;
+    if ((await firstAfter(this.#parts.textGoneUpTo())) <= awaited) return false;
+    const unwritten = await firstAfter(withdrawals.textIndex.rewrittenUpTo());
+    if (unwritten <= awaited) withdrawals.textIndex.rewrite(unwritten);
+    return (await siteList.rewrite(signal)) && unwritten > awaited;
   }
 }

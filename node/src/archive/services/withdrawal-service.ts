@@ -193,6 +193,8 @@ export interface WithdrawalService {
   textRemovedUpTo(): number;
   /** The same for its bytes in the files of the search index and of the list of sites. */
   textScrubbedUpTo(): number;
+  /** Removes the last fragments of that text from the search index. */
+  readonly textIndex: { readonly rewrittenUpTo: () => number; readonly rewrite: (withdrawal: number) => void };
   /** While a new index is filled in OpenSearch, the one that it replaces keeps withdrawn text. Searches hide that text. */
   mayKeepOldIndex(): boolean;
 }

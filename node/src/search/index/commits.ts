@@ -16,6 +16,13 @@ export interface CommitDeps {
   readonly isOff: IsOff;
   /** Monotonic time. */
   readonly nowMs: () => number;
+  /** The requests of erasures to rewrite the database. */
+  readonly rewrites?: {
+    /** The withdrawal of the last request, once. */
+    readonly take: () => number | undefined;
+    /** Shows that a rewrite is running, and lets it block the thread for longer than the watchdog allows. */
+    readonly begin: () => Disposable;
+  };
 }
 
 /** Commits what was added, and reports the blobs that are searchable now, and those that still wait. */

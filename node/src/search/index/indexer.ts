@@ -57,7 +57,7 @@ export type ExportState = Pick<AdminOpenSearch, "phase" | "fault"> & {
 
 /** What a thread is started with. */
 export interface IndexerThreadData extends IndexerOptions {
-  /** One 32-bit number that the thread's loop changes every {@link heartbeatMs}. */
+  /** One 32-bit number that the thread's loop changes every {@link heartbeatMs}. It is negative during a rewrite. */
   readonly beat: SharedArrayBuffer;
   /** Why the previous thread of this process exited, unless it was stopped on purpose. */
   readonly lastEnd: string | undefined;
@@ -94,6 +94,8 @@ export type IndexerEvent =
   | { readonly kind: "withdrawn"; readonly sequence: number; readonly blob: number }
   /** The database's files have no bytes of the text of the blobs that were withdrawn up to `sequence`. */
   | { readonly kind: "scrubbed"; readonly sequence: number }
+  /** Nor have they fragments of it. */
+  | { readonly kind: "rewritten"; readonly sequence: number }
   /** All blobs that are set aside, newest first. */
   | { readonly kind: "set-aside"; readonly blobs: readonly SetAside[] }
   /** A change of that list. Only the thread sends it: observers get the whole list. */
@@ -126,6 +128,7 @@ export type IndexerCommand =
   | { readonly kind: "wake" }
   | { readonly kind: "writable" }
   | { readonly kind: "without-text"; readonly collections: readonly string[] }
+  | { readonly kind: "rewrite"; readonly withdrawal: number }
   | { readonly kind: "stop" }
   | { readonly kind: "rebuild"; readonly inode: string };
 
@@ -152,6 +155,7 @@ export class Indexer {
   /** Keeps the database open from a suspension until the next thread has opened it. */
   #held: Disposable | undefined;
   #setAside: readonly SetAside[] = [];
+  #beat = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 
   constructor(options: IndexerOptions, observer: IndexerObserver) {
     this.#options = options;
@@ -164,9 +168,19 @@ export class Indexer {
     await unlessAborted(this.#ready.promise, signal);
   }
 
+  /** The thread does nothing else meanwhile, which takes minutes in a large index. */
+  get isRewriting(): boolean {
+    return this.#worker !== undefined && Atomics.load(this.#beat, 0) < 0;
+  }
+
   /** Signals that a blob was committed. */
   wake(): void {
     this.#send({ kind: "wake" });
+  }
+
+  /** Has the database rewritten, unless that was done after this withdrawal. */
+  rewrite(withdrawal: number): void {
+    this.#send({ kind: "rewrite", withdrawal });
   }
 
   /** Replaces the list of collections whose full text is switched off. */
@@ -246,8 +260,9 @@ export class Indexer {
       resourceLimits: { maxOldGenerationSizeMb: this.#options.heapMb },
     });
     this.#worker = worker;
+    this.#beat = new Int32Array(beat);
     let failure: Error | undefined;
-    const watch = this.#watch(worker, new Int32Array(beat), (error) => {
+    const watch = this.#watch(worker, this.#beat, (error) => {
       failure ??= error;
     });
     worker.on("message", (event: IndexerEvent | IdleReport | WriteRequest) => {
@@ -299,7 +314,7 @@ export class Indexer {
     let silence: Disposable | undefined;
     const timer = setInterval(() => {
       const now = Atomics.load(beat, 0);
-      if (now !== last) {
+      if (now !== last || now < 0) {
         last = now;
         silence?.[Symbol.dispose]();
         silence = undefined;

@@ -69,6 +69,19 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
   let rebuild = false;
   let withoutText = new Set(options.withoutText);
   const isOff = (collection: string): boolean => withoutText.has(collection);
+  let wantedRewrite: number | undefined;
+  const rewrites: NonNullable<FollowDeps["rewrites"]> = {
+    take: () => {
+      const wanted = wantedRewrite;
+      wantedRewrite = undefined;
+      return wanted;
+    },
+    begin: () => {
+      // Heartbeats go on, so the number is far from 0.
+      const last = Atomics.exchange(beat, 0, -(2 ** 30));
+      return { [Symbol.dispose]: () => void Atomics.store(beat, 0, last + 1) };
+    },
+  };
   let commands = 0;
   let lastCommandMs = performance.now();
   const waitingWrites: (() => void)[] = [];
@@ -82,13 +95,12 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
     if (command.kind === "writable") return waitingWrites.shift()?.();
     commands += 1;
     lastCommandMs = performance.now();
-    if (command.kind === "rebuild") {
-      // The damaged file was already replaced.
-      if (inodeOf(options.file) !== command.inode) return;
-      rebuild = true;
-    }
+    // The damaged file was already replaced.
+    if (command.kind === "rebuild" && inodeOf(options.file) !== command.inode) return;
+    rebuild ||= command.kind === "rebuild";
     if (command.kind === "without-text") withoutText = new Set(command.collections);
-    else if (command.kind !== "wake") stop.abort();
+    if (command.kind === "rewrite") wantedRewrite = command.withdrawal;
+    if (command.kind === "stop" || rebuild) stop.abort();
     awake = true;
     wake();
   });
@@ -154,6 +166,7 @@ export const main = await threadMain(async (options: IndexerThreadData, port) =>
       program,
       lastEnd,
       isOff,
+      rewrites,
     };
     // Readers must not see withdrawn text, and a power cut may have undone the last removals.
     await removeAtStart(deps, stop.signal);

@@ -21,14 +21,31 @@ export async function removeWithdrawn(deps: CommitDeps, signal: AbortSignal): Pr
   const { writer, nowMs } = deps;
   if (nowMs() < writer.purges.restsUntilMs) await removePages(deps, signal);
   else await purgeWithdrawn(deps, signal);
+  if (!signal.aborted) await rewriteIfWanted(deps, signal);
   if (signal.aborted || !writer.scrubber.isDue(writer.withdrawn, nowMs)) return;
   commit(deps);
   writer.scrubber.step(writer.withdrawn, nowMs);
   reportScrubbed(deps);
 }
 
+async function rewriteIfWanted(deps: CommitDeps, signal: AbortSignal): Promise<void> {
+  const { writer, rewrites } = deps;
+  const wanted = rewrites?.take();
+  if (wanted === undefined || wanted > writer.withdrawn) return;
+  {
+    // Searches are refused if a file is withdrawn within this block, so it begins and ends with their removal.
+    using _rewriting = rewrites?.begin();
+    await removePages(deps, signal);
+    commit(deps);
+    writer.scrubber.rewrite(writer.withdrawn, wanted);
+    await removePages(deps, signal);
+  }
+  reportScrubbed(deps);
+}
+
 export function reportScrubbed({ writer: { scrubber, withdrawn }, post }: CommitDeps): void {
   if (withdrawn > 0 && scrubber.isDone(withdrawn)) post({ kind: "scrubbed", sequence: withdrawn });
+  if (scrubber.rewrittenUpTo > 0) post({ kind: "rewritten", sequence: Math.min(withdrawn, scrubber.rewrittenUpTo) });
 }
 
 /**

@@ -16,6 +16,8 @@ import { isDamage, isDatabaseError, removeSetAside } from "./schema.ts";
 
 /** Only a database up to this size is rewritten after each withdrawal, because `VACUUM` blocks the writer. */
 const MAX_REWRITTEN_BYTES = 32 * 1024 ** 2;
+/** A rewrite needs a temporary copy, and another in the write-ahead log. */
+const ROOM_FACTOR = 2.5;
 const PAGES_PER_STEP = 8_192;
 /**
  * After each step of overwriting deleted text, the next one waits `factor` times as long as the step took, but at most
@@ -56,8 +58,9 @@ export class Scrubber {
    */
   #freePages: "unknown" | "filled" | "clean";
   #restsUntilMs = Number.NEGATIVE_INFINITY;
-  /** The sequence number of the last withdrawal before the database was last rewritten, and whether the log is empty since. */
-  #rewritten: { readonly withdrawal: number; isComplete: boolean } | undefined;
+  /** The sequence number of the last withdrawal before the database was last rewritten. The log may still have its text. */
+  #vacuumed = 0;
+  #rewritten: number;
 
   /**
    * @param database - the only connection that writes to the database. Progress is stored in its table `meta`, which must
@@ -67,7 +70,10 @@ export class Scrubber {
     this.#database = database;
     this.#file = database.location();
     this.#maxRewrittenBytes = maxRewrittenBytes;
-    this.#done = Number(database.prepare("SELECT value FROM meta WHERE key = 'scrubbed'").get()?.["value"] ?? 0);
+    const stored = (key: string): number =>
+      Number(database.prepare("SELECT value FROM meta WHERE key = ?").get(key)?.["value"] ?? 0);
+    this.#done = stored("scrubbed");
+    this.#rewritten = stored("rewritten");
     this.#freePages = this.#done === 0 ? "unknown" : "clean";
   }
 
@@ -97,32 +103,37 @@ export class Scrubber {
     this.#restsUntilMs = nowMs() + Math.max(restMs, hasAdvanced ? 0 : REST.afterFailureMs);
   }
 
-  isRewritten(withdrawal: number): boolean {
-    return this.#file === null || (this.#rewritten?.withdrawal === withdrawal && this.#rewritten.isComplete);
+  /** No fragment is left of the text that was withdrawn up to this sequence number. */
+  get rewrittenUpTo(): number {
+    return this.#file === null ? Number.POSITIVE_INFINITY : this.#rewritten;
   }
 
-  /** Rewrites the database at any size, outside of transactions. @returns false if room is lacking, or a reader is in the way */
-  rewrite(withdrawal: number): boolean {
-    if (this.#file === null || this.isRewritten(withdrawal)) return true;
+  /**
+   * Rewrites the database at any size, unless that was done after the withdrawal `wanted`. Call it outside of transactions.
+   *
+   * @param withdrawal - the sequence number of the last withdrawal whose rows are deleted
+   * @returns false if room is lacking, or a reader is in the way
+   */
+  rewrite(withdrawal: number, wanted = withdrawal): boolean {
     const file = this.#file;
-    return attempt(() => this.#rewrite(file, withdrawal));
+    if (file === null || this.#rewritten >= wanted) return true;
+    return attempt(() => {
+      if (this.#vacuumed < wanted && this.#canRewrite(file, Number.POSITIVE_INFINITY)) this.#vacuum(file, withdrawal);
+      return this.#vacuumed >= wanted && this.#emptyLog();
+    });
   }
 
-  #rewrite(file: string, withdrawal: number): boolean {
-    if (this.#rewritten?.withdrawal !== withdrawal) {
-      if (!this.#canRewrite(file, Number.POSITIVE_INFINITY)) return false;
-      // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it.
-      const folder = dirname(file).replaceAll("'", "''");
-      this.#database.exec(`PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '${folder}'`);
-      try {
-        this.#database.exec("VACUUM");
-      } finally {
-        this.#database.exec("PRAGMA temp_store_directory = ''; PRAGMA temp_store = MEMORY");
-      }
-      this.#rewritten = { withdrawal, isComplete: false };
+  #vacuum(file: string, withdrawal: number): void {
+    // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it.
+    const folder = dirname(file).replaceAll("'", "''");
+    this.#database.exec(`PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '${folder}'`);
+    try {
+      this.#database.exec("DROP TABLE IF EXISTS filler; VACUUM");
+    } finally {
+      this.#database.exec("PRAGMA temp_store_directory = ''; PRAGMA temp_store = MEMORY");
     }
-    this.#rewritten.isComplete = this.#emptyLog();
-    return this.#rewritten.isComplete;
+    this.#freePages = "clean";
+    this.#vacuumed = withdrawal;
   }
 
   /**
@@ -132,25 +143,26 @@ export class Scrubber {
    */
   #advance(file: string, withdrawal: number): boolean {
     if (this.#cleaned !== withdrawal) {
-      if (this.#canRewrite(file)) {
-        this.#database.exec("DROP TABLE IF EXISTS filler; VACUUM");
-        this.#freePages = "clean";
-        this.#rewritten = { withdrawal, isComplete: false };
-      } else if (this.#freePages !== "clean") this.#overwriteFreePages();
+      if (this.#canRewrite(file, this.#maxRewrittenBytes)) this.#vacuum(file, withdrawal);
+      else if (this.#freePages !== "clean") this.#overwriteFreePages();
       if (this.#freePages !== "clean") return true;
       this.#cleaned = withdrawal;
     }
     if (!this.#emptyLog()) return false;
     removeSetAside(file);
-    prepared(this.#database, "INSERT OR REPLACE INTO meta VALUES ('scrubbed', ?)").run(String(withdrawal));
+    this.#store("scrubbed", withdrawal);
     this.#done = withdrawal;
     return true;
   }
 
-  #canRewrite(file: string, maxBytes = this.#maxRewrittenBytes): boolean {
+  #store(key: string, withdrawal: number): void {
+    prepared(this.#database, "INSERT OR REPLACE INTO meta VALUES (?, ?)").run(key, String(withdrawal));
+  }
+
+  #canRewrite(file: string, maxBytes: number): boolean {
     const bytes = (this.#pragma("page_count") - this.#pragma("freelist_count")) * this.#pragma("page_size");
     const { bavail, bsize } = statfsSync(dirname(file));
-    return bytes <= maxBytes && 4 * bytes <= bavail * bsize;
+    return bytes <= maxBytes && ROOM_FACTOR * bytes <= bavail * bsize;
   }
 
   /**
@@ -177,10 +189,15 @@ export class Scrubber {
     const usualMs = this.#pragma("busy_timeout");
     this.#database.exec(`PRAGMA busy_timeout = ${READERS_MS}`);
     try {
-      return this.#pragma("wal_checkpoint(TRUNCATE)") === 0;
+      if (this.#pragma("wal_checkpoint(TRUNCATE)") !== 0) return false;
     } finally {
       this.#database.exec(`PRAGMA busy_timeout = ${usualMs}`);
     }
+    if (this.#vacuumed > this.#rewritten) {
+      this.#store("rewritten", this.#vacuumed);
+      this.#rewritten = this.#vacuumed;
+    }
+    return true;
   }
 
   /** Runs a PRAGMA, and returns the first column of its result as a number. */

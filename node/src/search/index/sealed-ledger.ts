@@ -221,7 +221,7 @@ function carryProgress(database: DatabaseSync, lastSequence: number): void {
   database.prepare("UPDATE cursor SET sequence = :lastSequence, withdrawn = :lastSequence").run({ lastSequence });
   // Forget after which withdrawal deleted text was last overwritten on disk (`scrubber.ts`). The former primary's number
   // could by chance equal the local one, and the text of the files that were just removed would then not be overwritten.
-  database.exec("DELETE FROM meta WHERE key = 'scrubbed'");
+  database.exec("DELETE FROM meta WHERE key IN ('scrubbed', 'rewritten')");
   database
     .prepare(`UPDATE export SET withdrawn = 0, sequence = (SELECT coalesce(min(sequence) - 1, ?) ${notUpTo("export")})`)
     .run(lastSequence);

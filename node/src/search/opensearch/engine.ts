@@ -123,6 +123,10 @@ export class OpenSearchEngine {
       textRemovedUpTo: () =>
         Math.min(this.#withdrawn.sequence, this.#embedded?.textRemovedUpTo() ?? Number.POSITIVE_INFINITY),
       scrubbedUpTo: () => Math.min(...this.#indexers.map((indexing) => indexing.scrubbedUpTo())),
+      rewrittenUpTo: () => Math.min(...this.#indexers.map((indexing) => indexing.rewrittenUpTo())),
+      rewrite: (withdrawal) => {
+        for (const indexing of this.#indexers) indexing.rewrite(withdrawal);
+      },
       committed: (sequence) => {
         variants.forget();
         this.#committed(sequence);

@@ -112,7 +112,7 @@ export function siteCalls(database: DatabaseSync, catalog: CatalogReads, files: 
       return !isScrubWanted;
     },
     rewrite: () => {
-      isRewriteWanted = !scrubber.isRewritten(follower.withdrawal);
+      isRewriteWanted = scrubber.rewrittenUpTo < follower.withdrawal;
       if (builder.running === undefined) scrubIfWanted();
       return !isRewriteWanted;
     },

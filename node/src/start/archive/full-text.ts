@@ -25,6 +25,7 @@ import { createOpenSearchMetrics, type OpenSearchMetrics } from "../../search/op
 import { openOpenSearchIndex } from "../../search/opensearch/search-pool.ts";
 import { SCORING_SHARE } from "../../search/query/index-query.ts";
 import { type FullTextIndex, openFullTextIndex } from "../../search/query/reader-pool.ts";
+import { refusable } from "../../search/refusable-index.ts";
 import { createUnindexed } from "../../search/unindexed.ts";
 import { createIndexing, type IndexingParts } from "./indexing.ts";
 import { withRestoredText } from "./restoring-text.ts";
@@ -132,7 +133,7 @@ export function createFullText(
 
 function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTextEngine {
   const file = dataFiles(parts.config.dataDir).fullText;
-  const { rebuild, ...indexing } = createIndexing(parts, {
+  const { rebuild, refusal, ...indexing } = createIndexing(parts, {
     file,
     metrics,
     idleMs: THREAD_IDLE_MS,
@@ -142,7 +143,7 @@ function embeddedEngine(parts: FullTextParts, metrics: FullTextMetrics): FullTex
   const servesSearches = parts.signer !== undefined && parts.config.openSearch === undefined;
   const engine: FullTextEngine = {
     ...indexing,
-    index,
+    index: refusable(index, refusal),
     embeddedUpTo: indexing.searchableUpTo,
     start: async (signal) => {
       await indexing.start(signal);

@@ -47,7 +47,7 @@ const INDEXER = { stallMs: 120_000, heapMb: 1_024 };
 export function createIndexing(
   { config, logger, state, onFailure, suspect, switchedOff }: IndexingParts,
   { metrics, isReported, onEvent, ...target }: IndexingOptions,
-): Indexing & Pick<Indexer, "rebuild"> {
+): Indexing & Pick<Indexer, "rebuild"> & { readonly refusal: () => string | undefined } {
   const files = dataFiles(config.dataDir);
   const sourceOptions: ArchiveSourceOptions = {
     database: files.catalog,
@@ -57,6 +57,9 @@ export function createIndexing(
   const progress = new Progress();
   const withdrawn = new Progress();
   let scrubbed = 0;
+  let rewritten = 0;
+  /** Whether a file was withdrawn during the last rewrite of the database. */
+  let isHeldUp = false;
   const gaps = new IndexGaps();
   const omitted = new OmissionReader(target.file);
   let setAside: readonly SetAside[] = [];
@@ -70,6 +73,7 @@ export function createIndexing(
     if (event.kind === "ready") withdrawn.reached(event.withdrawn);
     else if (event.kind === "withdrawn") withdrawn.reached(event.sequence);
     else if (event.kind === "scrubbed") scrubbed = event.sequence;
+    else if (event.kind === "rewritten") rewritten = event.sequence;
   };
   const follow = (event: IndexerEvent): void => {
     omitted.changed();
@@ -132,6 +136,7 @@ export function createIndexing(
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
     withdrew: () => {
+      isHeldUp = indexer.isRewriting;
       reserve.withdrew();
       indexer.resume();
       indexer.wake();
@@ -140,6 +145,12 @@ export function createIndexing(
     textRemovedUpTo: () => withdrawn.sequence,
     // OpenSearch may confirm a deletion after the ledger is scrubbed.
     scrubbedUpTo: () => Math.min(scrubbed, withdrawn.sequence),
+    rewrittenUpTo: () => rewritten,
+    rewrite: (withdrawal) => indexer.rewrite(withdrawal),
+    refusal: () => {
+      isHeldUp &&= indexer.isRewriting;
+      return isHeldUp ? "an erasure is rewriting the index, which still has a withdrawn file" : undefined;
+    },
     committed: (sequence) => {
       if (isReported()) metrics.committed(sequence);
       indexer.wake();

@@ -4,7 +4,7 @@ import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
 import { dataFiles } from "../../platform/config/data-files.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { FullTextEngine } from "../../search/engine.ts";
-import { FullTextError } from "../../search/index/errors.ts";
+import { refusable } from "../../search/refusable-index.ts";
 import type { IndexingParts } from "./indexing.ts";
 
 interface Parts extends Pick<IndexingParts, "config" | "logger" | "state"> {
@@ -36,24 +36,9 @@ export function withRestoredText(engine: FullTextEngine, parts: Parts): FullText
     await engine.start(signal);
     phase = "open";
   };
-  const whenOpen =
-    <A extends unknown[], R>(call: (...input: A) => Promise<R>) =>
-    (...input: A): Promise<R> =>
-      phase === "open"
-        ? call(...input)
-        : Promise.reject(new FullTextError("ENGINE_UNAVAILABLE", { reason: RESTORING }));
-  const { index } = engine;
   return {
     ...engine,
-    index: {
-      match: whenOpen(index.match),
-      candidates: whenOpen(index.candidates),
-      list: whenOpen(index.list),
-      profile: whenOpen(index.profile),
-      inventory: whenOpen(index.inventory),
-      titles: async (...input) => (phase === "open" ? index.titles(...input) : new Map()),
-      close: index.close,
-    },
+    index: refusable(engine.index, () => (phase === "open" ? undefined : RESTORING)),
     restored: (signal) => unlessAborted(restoring, signal),
     omitted: () => (phase === "open" ? engine.omitted() : undefined),
     withoutText: async (...input) => (phase === "downloading" ? undefined : engine.withoutText(...input)),

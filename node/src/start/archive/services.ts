@@ -336,6 +336,7 @@ function withdrawalService(
     stillHeldIn: others.holding,
     textRemovedUpTo: () => fullText.textRemovedUpTo(),
     textScrubbedUpTo: () => (mayKeepOldIndex() ? 0 : Math.min(fullText.scrubbedUpTo(), engines.siteList.scrubbedUpTo)),
+    textIndex: fullText,
     mayKeepOldIndex,
   };
 }
