@@ -200,17 +200,70 @@ test("an erasure waits for such records in the trash", async () => {
   expect(status.obstacles).toMatchObject([{ hash: sha256Of(meta) }]);
 });
 
+function slowReads(delayMs: number) {
+  const findIds = Reflect.get(ArchiveParser.prototype, "findIds");
+  return vi.spyOn(ArchiveParser.prototype, "findIds").mockImplementation(async function (this: unknown, ...input) {
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
+    return findIds.apply(this, input);
+  });
+}
+const download = async (archive: MirrorArchive, file: Buffer) =>
+  (await read(archive, `/api/v1/collections/town/warcs/${sha256Of(file)}/content`)).status;
+const NONE = "0000";
+
+test.for([
+  ["their file arrives later", [pages], [meta]],
+  ["the read outlasts the withdrawal", [pages, meta], []],
+] as const)("all such records are hidden until the page's file is read, if %s", async ([, before, after]) => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, ...before);
+  using _reads = slowReads(60_000);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  for (const file of after) await owner.api.upload(file, collection);
+  expect([await listed(owner), await download(owner, meta)]).toEqual([NONE, 401]);
+  await world.pass("2m");
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+});
+
+test("those of other pages are shown again, and hidden while the file of a second withdrawn page is read", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, meta, gzipEach([response(ANN, "ann")]), gzipEach([response(`${BOB}/cv`, "cv")]));
+  await owner.place.ask("withdraw-page", { collection, address: `${BOB}/cv`, reason: "asked" });
+  expect([await listed(owner), await download(owner, meta)]).toEqual([ALL, 200]);
+  using _reads = slowReads(60_000);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect(await listed(owner)).toBe(NONE);
+  await world.pass("2m");
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+});
+
+test("an exclusion hides them too", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  for (const file of [pages, meta]) await owner.api.upload(file, collection);
+  await owner.declare({ name: collection, exclude: [ANN] });
+  await untilListed(owner, WITHOUT_ANN);
+  expect(await download(owner, meta)).toBe(401);
+});
+
+test("a holder that never had the page's file hides them", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.place.ask("collection-add", { name: collection, access: "Public" });
+  await owner.api.upload(chained, collection);
+  await holder.addMirror(collection, owner);
+  await holder.until("the file", async () => (await download(holder, chained)) === 200);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await owner.api.upload(gzipEach([response(ANN, "ann"), ...referring("ann", SECRET)]), collection);
+  await world.pass("2m");
+  expect(await download(holder, chained)).toBe(401);
+});
+
 test("they are hidden when the withdrawal is acknowledged, and the page's file is read once", async () => {
   await using stack = new AsyncDisposableStack();
   const owner = await start(stack, pages, meta);
-  const findIds = Reflect.get(ArchiveParser.prototype, "findIds");
-  using reads = vi.spyOn(ArchiveParser.prototype, "findIds").mockImplementation(async function (
-    this: unknown,
-    ...input
-  ) {
-    await new Promise((resolve) => setTimeout(resolve, 3_000));
-    return findIds.apply(this, input);
-  });
+  using reads = slowReads(3_000);
   await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
   expect(await listed(owner)).toBe(WITHOUT_ANN);
   expect(reads).toHaveBeenCalledOnce();

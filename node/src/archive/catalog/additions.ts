@@ -10,7 +10,7 @@ import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { BY_SOURCE } from "./policy-copies.ts";
-import { RECORD_IDS } from "./record-ids.ts";
+import { RECORD_IDS, SETTLED } from "./record-ids.ts";
 import { TAKEDOWN_INDEX } from "./takedown-index.ts";
 
 const addToTotals = (row: "new" | "old", sign: "+" | "-"): string =>
@@ -48,6 +48,7 @@ const ADDITIONS = {
   attachments: ATTACHMENTS,
   blobs_unread: UNREAD_FILES,
   record_ids: RECORD_IDS,
+  settled_orphans: SETTLED,
   takedown_index: TAKEDOWN_INDEX,
   capture_blocks: CAPTURE_BLOCKS,
   blobs_by_source: BY_SOURCE,

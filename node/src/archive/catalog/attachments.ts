@@ -17,7 +17,7 @@ import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidde
 import type { SeenCapture } from "./access.ts";
 import { onlyKey } from "./key-ranges.ts";
 import { pagesOfOrphans } from "./orphans.ts";
-import { ADD_CAPTURES, storeOrphans } from "./record-ids.ts";
+import { ADD_CAPTURES, IN_DOUBT, storeOrphans } from "./record-ids.ts";
 import { trackingPositions } from "./tracked-keys.ts";
 
 const IS_UNREAD = "coalesce(attached, -1) < 0 AND reason IS NULL";
@@ -70,13 +70,16 @@ export function storeAttachmentsOfNew(database: DatabaseSync, name: string, file
 }
 
 /** The column `pages` of a capture `t` in a file `b`. */
-export const PAGES_COLUMN = `CASE WHEN b.attached <= 0 THEN '[]' WHEN b.attached > 0 THEN
+export const PAGES_COLUMN = `CASE WHEN b.attached <= 0 THEN '[]'
+  WHEN EXISTS (SELECT 1 FROM orphans o WHERE o.blob = t.blob AND o.offset = t.offset AND o.skip = t.skip AND ${IN_DOUBT}) THEN 'unknown'
+  WHEN b.attached > 0 THEN
   (SELECT json_group_array(json_array(page_key, page_time)) FROM attachments a
     WHERE a.blob = t.blob AND a.offset = t.offset AND a.skip = t.skip) END AS pages`;
 
 /** @param row - with the columns `url` and `pages` */
 export function pagesIn({ url, pages }: Record<string, SQLOutputValue>): Pick<SeenCapture, "pages"> | undefined {
   if (pages === "[]") return undefined;
+  if (pages === "unknown") return { pages };
   if (pages === null) return mayBeAttached(String(url)) ? { pages: "unknown" } : undefined;
   const pairs = JSON.parse(String(pages)) as readonly (readonly [string, number])[];
   return { pages: pairs.map(([urlkey, time]) => ({ urlkey, timestamp: timestampText(time) })) };
@@ -161,15 +164,18 @@ export interface AttachedFilesInput {
   readonly collection: string;
   readonly hashes: readonly string[];
   readonly captures: readonly HiddenCaptures[];
+  /** For erasures, which read the page's files before they judge orphans. */
+  readonly ignoresDoubt?: boolean;
 }
 
 const FILE = `SELECT sequence FROM blobs WHERE ${OF_COLLECTION} AND hash = :hash`;
 const OF_FILE = "SELECT page_key, page_time FROM attachments WHERE blob = ?";
+const DOUBT_IN_FILE = `SELECT 1 FROM orphans o WHERE o.blob = ? AND ${IN_DOUBT} LIMIT 1`;
 
 /** Those of the collection's files that have attached records of these captures, or may have. */
 export function filesWithAttached(
   database: DatabaseSync,
-  { collection, hashes, captures }: AttachedFilesInput,
+  { collection, hashes, captures, ignoresDoubt }: AttachedFilesInput,
 ): readonly string[] {
   if (captures.length === 0) return [];
   const isUnknown = unknownAttachmentsIn(database);
@@ -182,7 +188,7 @@ export function filesWithAttached(
       hiding ??= hidingOf(captures);
       if (hiding.hides(urlkey, timestamp)) return true;
     }
-    return isUnknown(sequence);
+    return (!ignoresDoubt && prepared(database, DOUBT_IN_FILE).get(sequence) !== undefined) || isUnknown(sequence);
   });
 }
 

@@ -5,17 +5,13 @@ import { timestampText } from "../../model/captures/timestamp.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
 import { type AccessScope, isVisible } from "./access.ts";
-import { attachmentsOf, filesWithAttached } from "./attachments.ts";
+import { type AttachedFilesInput, attachmentsOf, filesWithAttached } from "./attachments.ts";
 import { textOf } from "./blob-row.ts";
 import { keysBeginning } from "./key-ranges.ts";
 import { type FileRow, possibleFiles } from "./possible-files.ts";
 import { storedVariants, type VariantsInput } from "./tracked-keys.ts";
 
-export interface FilesWithCapturesInput {
-  readonly collection: string;
-  readonly hashes: readonly string[];
-  readonly captures: readonly HiddenCaptures[];
-}
+export type FilesWithCapturesInput = AttachedFilesInput;
 
 const FILE = `SELECT b.sequence, b.collection, b.first_id, b.last_id, b.last_time FROM blobs b
   JOIN collections c ON c.id = b.collection WHERE c.name = :collection AND b.hash = :hash`;
@@ -34,14 +30,12 @@ const OF_OTHER_KEYS = `${OF_FILE}
   AND (method IS NOT NULL OR instr(urlkey, ':http') > 0)`;
 
 /** Returns the hashes of the files that have such captures, or records that are hidden with them. */
-export function filesWithCaptures(
-  database: DatabaseSync,
-  { collection, hashes, captures }: FilesWithCapturesInput,
-): readonly string[] {
+export function filesWithCaptures(database: DatabaseSync, input: FilesWithCapturesInput): readonly string[] {
+  const { collection, hashes, captures } = input;
   const scope = { name: "", cutoff: undefined, hidings: [hidingOf(captures)] };
   const variants = captures.length > MAX_QUERIES ? [] : storedVariants(database, { collection, ranges: captures });
   const ranges = [...captures, ...variants];
-  const withAttached = new Set(filesWithAttached(database, { collection, hashes, captures }));
+  const withAttached = new Set(filesWithAttached(database, input));
   const files = hashes.flatMap((hash) => {
     const row = withAttached.has(hash) ? undefined : prepared(database, FILE).get({ collection, hash });
     return row === undefined ? [] : { ...(row as unknown as FileRow), hash };

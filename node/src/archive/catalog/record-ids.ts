@@ -22,6 +22,27 @@ export const RECORD_IDS = `CREATE TABLE record_ids (collection TEXT NOT NULL, id
   INSERT OR IGNORE INTO record_ids SELECT e.collection, one.value ->> 0, one.value ->> 1, one.value ->> 2
     FROM edits e CROSS JOIN json_each(e.value) one WHERE e.kind = '${ERASED_IDS}' AND one.type = 'array'`;
 
+/**
+ * An orphan without a known page is in doubt, and hidden with any page, unless its collection is settled: all files with hidden
+ * pages are read, so it belongs to none of them. A mirror may lack the page's file. There, only conversions are cleared, because
+ * files of extracted text (WET) consist of them. They are the orphans without an `id`.
+ */
+export const SETTLED = `CREATE TABLE settled_orphans (collection TEXT PRIMARY KEY, is_mirror INTEGER NOT NULL) WITHOUT ROWID;
+  CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id)`;
+const WITHOUT_PAGE =
+  "NOT EXISTS (SELECT 1 FROM attachments a WHERE a.blob = o.blob AND a.offset = o.offset AND a.skip = o.skip)";
+/** The condition on a row `o` of `orphans`. */
+export const IN_DOUBT = `NOT EXISTS (SELECT 1 FROM settled_orphans s
+  WHERE s.collection = o.collection AND (NOT s.is_mirror OR o.id IS NULL)) AND ${WITHOUT_PAGE}`;
+
+export type Settlement = "in-doubt" | "settled" | "settled-mirror";
+
+function settleOrphans(database: DatabaseSync, collection: string, settlement: Settlement): void {
+  prepared(database, "DELETE FROM settled_orphans WHERE collection = ?").run(collection);
+  if (settlement === "in-doubt") return;
+  prepared(database, "INSERT INTO settled_orphans VALUES (?, ?)").run(collection, Number(settlement !== "settled"));
+}
+
 const ADD_ID = "INSERT OR IGNORE INTO record_ids VALUES (?, ?, ?, ?)";
 const PAGES = `SELECT page_key, page_time FROM record_ids WHERE collection = ? AND id = ? LIMIT ${MAX_PAGES}`;
 const NAMING = "SELECT * FROM orphans WHERE collection = ? AND named = ?";
@@ -87,10 +108,12 @@ export interface FoundIds {
   readonly ids: readonly RecordId[];
   /** The hash of a file whose ids are all stored with these. */
   readonly completes?: string | undefined;
+  readonly settlement?: Settlement;
 }
 
 /** Call it in a transaction. */
-export function storeRecordIds(database: DatabaseSync, { collection, ids, completes }: FoundIds): void {
+export function storeRecordIds(database: DatabaseSync, { collection, ids, completes, settlement }: FoundIds): void {
+  if (settlement) settleOrphans(database, collection, settlement);
   for (const one of ids) prepared(database, ADD_ID).run(collection, ...one);
   passOn(
     database,
@@ -116,6 +139,7 @@ export interface UnidentifiedFile {
 
 export interface RecordIdReads {
   readonly hasOrphans: (collection: string) => boolean;
+  readonly settlementOf: (collection: string) => Settlement;
   /** Those of the collection's present and former files whose ids are not stored, except if a longer version has their records. */
   readonly unidentified: (files: {
     readonly collection: string;
@@ -134,12 +158,17 @@ const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash =
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
   GROUP BY hash HAVING max(blob) = 0`;
 const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT blob FROM orphans o WHERE collection = ?
-  AND NOT EXISTS (SELECT 1 FROM attachments a WHERE a.blob = o.blob AND a.offset = o.offset AND a.skip = o.skip))`;
+  AND ${WITHOUT_PAGE})`;
 
 export function recordIdReads(database: DatabaseSync): RecordIdReads {
   return {
     hasOrphans: (collection) =>
       prepared(database, "SELECT 1 FROM orphans WHERE collection = ? LIMIT 1").get(collection) !== undefined,
+    settlementOf: (collection) => {
+      const row = prepared(database, "SELECT is_mirror FROM settled_orphans WHERE collection = ?").get(collection);
+      if (row === undefined) return "in-doubt";
+      return row["is_mirror"] === 1 ? "settled-mirror" : "settled";
+    },
     unidentified: ({ collection, hashes }) =>
       prepared(database, UNIDENTIFIED)
         .all({ collection, hashes: JSON.stringify(hashes) })

@@ -1,8 +1,10 @@
 /**
- * Supplies the catalog with the ids of the records of withdrawn pages, so that an orphan which names one from another file is
- * hidden and erased too (`../catalog/record-ids.ts`). In a collection with orphans, each file with a withdrawn page is read once.
+ * Supplies the catalog with the ids of the records of hidden pages, so that an orphan which names one from another file is
+ * hidden and erased too (`../catalog/record-ids.ts`). In a collection with orphans, each file with a hidden page is read once.
  * The ids of erased records go into the journal in every collection, because an orphan can arrive when their file is gone.
  */
+
+import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -10,16 +12,17 @@ import { background } from "../../platform/scheduling/background.ts";
 import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
 import { placeKey } from "../captures/record-place.ts";
-import { isVisible } from "../catalog/access.ts";
+import { isVisible, scopeOf } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import { ERASED_IDS, type RecordId, type RecordIdReads } from "../catalog/record-ids.ts";
+import { ERASED_IDS, type RecordId, type RecordIdReads, type Settlement } from "../catalog/record-ids.ts";
 import type { EditService } from "../edits/edits.ts";
 import { type Erasure, fileKey, type Rewrite } from "../erasure/erasure-store.ts";
 import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { FileEvents } from "../storage/file-events.ts";
+import type { HiddenCaptures } from "./hidden-captures.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface RecordIdParts {
@@ -27,7 +30,7 @@ interface RecordIdParts {
   readonly parser: Pick<ArchiveParser, "findIds">;
   readonly edits: Pick<EditService, "get" | "write">;
   readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn">;
-  readonly collections: () => readonly { readonly name: string }[];
+  readonly collections: () => readonly CollectionConfig[];
   readonly fileEvents: Pick<FileEvents, "next" | "notify">;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -53,6 +56,9 @@ export class RecordIds extends BackgroundTask {
   readonly #retryAtMs = new Map<string, number>();
   /** The running reads, by `fileKey`, so that callers who need the same file share one. */
   readonly #reading = new Map<string, Promise<boolean>>();
+
+  /** The last call of `learn`, by collection. */
+  readonly #lastTurns = new Map<string, symbol>();
 
   constructor(parts: RecordIdParts) {
     super();
@@ -83,17 +89,45 @@ export class RecordIds extends BackgroundTask {
     }
   }
 
-  /** Attaches the collection's orphans to its withdrawn pages. @returns false if a file could not be read */
+  /** Attaches the collection's orphans to its hidden pages, and hides the others until then. @returns false if a file could not be read */
   async learn(collection: string, signal: AbortSignal): Promise<boolean> {
-    const { index, withdrawnPages } = this.#parts;
-    const hiding = withdrawnPages.hiddenIn(collection);
-    if (hiding === undefined || !(await index.read("hasOrphans", collection, signal))) return true;
-    const hashes = await index.read("filesEverWith", { collection, ranges: hiding.ranges() }, signal);
-    let isDone = true;
-    for (const { hash, size } of await index.read("unidentified", { collection, hashes }, signal))
-      if (size !== undefined && !(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal)))
-        isDone = false;
+    const { index, withdrawnPages, collections } = this.#parts;
+    const config = collections().find(({ name }) => name === collection);
+    const scope = config && scopeOf(config, new Date());
+    const hidings = [...(scope?.hidings ?? []), withdrawnPages.hiddenIn(collection) ?? []].flat();
+    if (hidings.length === 0 && scope?.cutoff === undefined) return true;
+    if (!(await index.read("hasOrphans", collection, signal))) return true;
+    const turn = Symbol();
+    this.#lastTurns.set(collection, turn);
+    const ranges = hidings.flatMap((hiding) => hiding.ranges());
+    const isDone = await this.#identifyFilesWith(collection, ranges, signal);
+    // A later call may know of further pages.
+    if (isDone && this.#lastTurns.get(collection) === turn)
+      await this.#settle(collection, config?.mirror === undefined ? "settled" : "settled-mirror", signal);
     return isDone;
+  }
+
+  async #identifyFilesWith(
+    collection: string,
+    ranges: readonly HiddenCaptures[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const { index } = this.#parts;
+    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
+    let isDone = true;
+    for (const { hash, size } of await index.read("unidentified", { collection, hashes }, signal)) {
+      if (size === undefined) continue;
+      await this.#settle(collection, "in-doubt", signal);
+      if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
+    }
+    return isDone;
+  }
+
+  async #settle(collection: string, settlement: Settlement, signal: AbortSignal): Promise<void> {
+    const { index, fileEvents } = this.#parts;
+    if ((await index.read("settlementOf", collection, signal)) === settlement) return;
+    await index.identify({ collection, ids: [], settlement });
+    fileEvents.notify();
   }
 
   #identifyOnce(file: FileName, size: number): Promise<boolean> {

@@ -266,6 +266,8 @@ export function openArchive(parts: ArchiveParts): Archive {
   state.check("collection-name-refused", collectionList.publicNames.notes);
   state.check("description-overridden", collectionList.descriptionNotes);
   const mirrorStates = new MirrorStates(settings, edits);
+  // New exclusions may cover the page of an orphan.
+  settings.onChange("collections", () => fileEvents.notify());
   const isOpen = () => state.phase === "Serving" || state.phase === "Degraded";
   createCollectionMetrics(
     parts.registry,
