@@ -29,6 +29,23 @@ test("a peer becomes suspect after a missed probe, dead after the suspicion time
   expect(members.counts()).toEqual({ alive: 1, suspect: 0, dead: 0, unknown: 0 });
 });
 
+test("a peer that only others reach is reported as dead after two probes and half a minute, until it answers", () => {
+  const reported: string[] = [];
+  const members: Membership = new Membership(rotating, () => reported.push(members.reportedStateOf(A)));
+  members.keepOnly(new Set([A]), 0);
+  members.answered(A, 0);
+  members.unanswered(A, 60_000);
+  expect([members.reportedStateOf(A), members.urgent()]).toEqual(["alive", [A]]);
+  members.answered(A, 65_000);
+  for (const nowMs of [70_000, 75_000, 94_000]) members.unanswered(A, nowMs);
+  expect(members.reportedStateOf(A)).toBe("alive");
+  members.unanswered(A, 95_000);
+  members.vouchedFor(A, 95_000);
+  expect([members.reportedStateOf(A), members.stateOf(A)]).toEqual(["dead", "alive"]);
+  members.answered(A, 100_000);
+  expect(reported).toEqual(["alive", "dead", "alive"]);
+});
+
 test("a peer that was never seen is reported as unknown until it is dead, unless it calls", () => {
   const members = new Membership(rotating, () => {});
   members.keepOnly(new Set([A, B]), 0);

@@ -14,6 +14,8 @@ interface Member {
   readonly answeredMs: number | undefined;
   /** When it last called this node; `undefined`: never, since this process started. */
   readonly heardMs: number | undefined;
+  /** Since its last answer to this node. Other nodes may still reach it. */
+  readonly missed?: "once" | "too-long" | undefined;
 }
 
 /** Whether the peer has answered or called since this process started. */
@@ -105,10 +107,11 @@ export class Membership {
 
   /**
    * The state shown in reports. A peer that has neither answered nor called since this process started is `unknown`, not
-   * `suspect`, until it counts as dead.
+   * `suspect`, until it counts as dead. One that has stopped answering this node is `dead`, even if others reach it.
    */
   reportedStateOf(nodeId: string): PeerState {
     const member = this.#members.get(nodeId);
+    if (member?.missed === "too-long") return "dead";
     return member !== undefined && (wasSeen(member) || member.state === "dead") ? member.state : "unknown";
   }
 
@@ -120,13 +123,24 @@ export class Membership {
   answered(nodeId: string, nowMs: number): void {
     const member = this.#members.get(nodeId);
     if (member === undefined) return;
-    this.#members.set(nodeId, { ...member, answeredMs: nowMs });
+    this.#members.set(nodeId, { ...member, answeredMs: nowMs, missed: undefined });
+    if (member.missed === "too-long" && member.state === "alive") this.#changed({ nodeId, from: "dead", to: "alive" });
     this.#setState(nodeId, "alive", nowMs);
   }
 
   missed(nodeId: string, nowMs: number): void {
     const state = this.#members.get(nodeId)?.state;
     if (state === "alive" || state === "unknown") this.#setState(nodeId, "suspect", nowMs);
+  }
+
+  /** Called for each probe that the peer has not answered itself, also if others vouch for it. */
+  unanswered(nodeId: string, nowMs: number): void {
+    const member = this.#members.get(nodeId);
+    if (member?.answeredMs === undefined || member.missed === "too-long") return;
+    const isTooLong = member.missed === "once" && nowMs - member.answeredMs >= GOSSIP_LIMITS.cutOffMs;
+    this.#members.set(nodeId, { ...member, missed: isTooLong ? "too-long" : "once" });
+    if (!isTooLong) this.prioritise(nodeId);
+    else if (member.state !== "dead") this.#changed({ nodeId, from: member.state, to: "dead" });
   }
 
   /** Called when other nodes reach the peer although this node does not. */
