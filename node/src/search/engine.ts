@@ -39,8 +39,8 @@ export interface Indexing {
   readonly searchable: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Call when the volume is writable again: resumes immediately if indexing had stopped. */
   readonly resume: () => void;
-  /** Call when a file was withdrawn. */
-  readonly withdrew: () => void;
+  /** Call when a file was withdrawn. @param isReplaced - a longer version has its captures */
+  readonly withdrew: (isReplaced?: boolean) => void;
   /** Resolves once the text of what was withdrawn up to this sequence number is deleted. */
   readonly withoutText: (sequence: number, signal: AbortSignal) => Promise<void>;
   /** Searches do not find what was withdrawn up to this sequence number. */

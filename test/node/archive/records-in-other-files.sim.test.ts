@@ -237,14 +237,33 @@ test("those of other pages are shown again, and hidden while the file of a secon
   expect(await listed(owner)).toBe(WITHOUT_ANN);
 });
 
-test("an exclusion hides them too", async () => {
+test("an exclusion hides them too, also while the file of another collection is read", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");
-  await owner.declare({ name: collection });
-  for (const file of [pages, meta]) await owner.api.upload(file, collection);
+  await owner.declare({ name: "annex" }, { name: collection, exclude: [`${BOB}/cv`] });
+  for (const name of ["annex", collection]) for (const file of [pages, meta]) await owner.api.upload(file, name);
+  await world.pass("10s");
+  expect(await listed(owner)).toBe(ALL);
+  using _reads = slowReads(60_000);
+  await owner.declare({ name: "annex", exclude: [BOB] });
+  await world.pass("10s");
   await owner.declare({ name: collection, exclude: [ANN] });
-  await untilListed(owner, WITHOUT_ANN);
-  expect(await download(owner, meta)).toBe(401);
+  await world.pass("10s");
+  expect(await listed(owner)).toBe(NONE);
+  await world.pass("3m");
+  expect(await listed(owner)).toBe(WITHOUT_ANN);
+});
+
+test("a mirror of other sites does not copy their file", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.declare({ name: collection });
+  const wanted = gzipEach([response("https://other.example/", "other")]);
+  for (const file of [meta, wanted]) await owner.api.upload(file, collection);
+  await holder.addMirror(collection, owner, { sites: ["other.example"] });
+  await holder.untilShown(collection, "https://other.example/");
+  await world.pass("1m");
+  expect(await download(holder, meta)).toBe(404);
 });
 
 test("a holder that never had the page's file hides them", async () => {

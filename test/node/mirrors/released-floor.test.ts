@@ -46,11 +46,9 @@ test("a holder is closed, still gets takedowns, and counts again after its upgra
   await old.consent("town", await old.untilPending("town", { kind: "deletions", files: 1 }));
   await old.until("the file to be erased", async () => !(await old.stores(libel)));
   await old.untilMirror("town", { state: "Refused", reason: "revoked" });
-  expect([await old.shows("town", kept.urls[0]), await old.stores(kept), await old.stores(later)]).toEqual([
-    false,
-    true,
-    false,
-  ]);
+  // The record with the takedown also signs the later file, which is public. The holder may copy it before it is closed again.
+  expect([await old.shows("town", kept.urls[0]), await old.shows("town", later.urls[0])]).toEqual([false, false]);
+  expect(await old.stores(kept)).toBe(true);
 
   await old.upgrade();
   await old.consent("town", await old.untilPending("town", { kind: "opening" }));

@@ -164,8 +164,8 @@ export interface AttachedFilesInput {
   readonly collection: string;
   readonly hashes: readonly string[];
   readonly captures: readonly HiddenCaptures[];
-  /** For erasures, which read the page's files before they judge orphans. */
-  readonly ignoresDoubt?: boolean;
+  /** Also counts orphans that are in doubt. Set it only to decide who gets a file now, because the doubt may end. */
+  readonly withDoubt?: boolean;
 }
 
 const FILE = `SELECT sequence FROM blobs WHERE ${OF_COLLECTION} AND hash = :hash`;
@@ -175,7 +175,7 @@ const DOUBT_IN_FILE = `SELECT 1 FROM orphans o WHERE o.blob = ? AND ${IN_DOUBT} 
 /** Those of the collection's files that have attached records of these captures, or may have. */
 export function filesWithAttached(
   database: DatabaseSync,
-  { collection, hashes, captures, ignoresDoubt }: AttachedFilesInput,
+  { collection, hashes, captures, withDoubt }: AttachedFilesInput,
 ): readonly string[] {
   if (captures.length === 0) return [];
   const isUnknown = unknownAttachmentsIn(database);
@@ -188,7 +188,7 @@ export function filesWithAttached(
       hiding ??= hidingOf(captures);
       if (hiding.hides(urlkey, timestamp)) return true;
     }
-    return (!ignoresDoubt && prepared(database, DOUBT_IN_FILE).get(sequence) !== undefined) || isUnknown(sequence);
+    return (withDoubt && prepared(database, DOUBT_IN_FILE).get(sequence) !== undefined) || isUnknown(sequence);
   });
 }
 

@@ -28,7 +28,8 @@ export const RECORD_IDS = `CREATE TABLE record_ids (collection TEXT NOT NULL, id
  * files of extracted text (WET) consist of them. They are the orphans without an `id`.
  */
 export const SETTLED = `CREATE TABLE settled_orphans (collection TEXT PRIMARY KEY, is_mirror INTEGER NOT NULL) WITHOUT ROWID;
-  CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id)`;
+  CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id);
+  CREATE INDEX orphans_with_id ON orphans (collection) WHERE id IS NOT NULL`;
 const WITHOUT_PAGE =
   "NOT EXISTS (SELECT 1 FROM attachments a WHERE a.blob = o.blob AND a.offset = o.offset AND a.skip = o.skip)";
 /** The condition on a row `o` of `orphans`. */
@@ -139,6 +140,7 @@ export interface UnidentifiedFile {
 
 export interface RecordIdReads {
   readonly hasOrphans: (collection: string) => boolean;
+  readonly hasOnlyConversions: (collection: string) => boolean;
   readonly settlementOf: (collection: string) => Settlement;
   /** Those of the collection's present and former files whose ids are not stored, except if a longer version has their records. */
   readonly unidentified: (files: {
@@ -155,6 +157,7 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
+const ANY_WITH_ID = "SELECT 1 FROM orphans INDEXED BY orphans_with_id WHERE collection = ? AND id IS NOT NULL LIMIT 1";
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
   GROUP BY hash HAVING max(blob) = 0`;
 const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT blob FROM orphans o WHERE collection = ?
@@ -164,6 +167,7 @@ export function recordIdReads(database: DatabaseSync): RecordIdReads {
   return {
     hasOrphans: (collection) =>
       prepared(database, "SELECT 1 FROM orphans WHERE collection = ? LIMIT 1").get(collection) !== undefined,
+    hasOnlyConversions: (collection) => prepared(database, ANY_WITH_ID).get(collection) === undefined,
     settlementOf: (collection) => {
       const row = prepared(database, "SELECT is_mirror FROM settled_orphans WHERE collection = ?").get(collection);
       if (row === undefined) return "in-doubt";

@@ -184,7 +184,7 @@ export class PageFiles {
 
   /** Whether the file has attached records of the page, or may have. */
   async hasAttached({ collection, hash }: FileName, page: AddressInTime, signal: AbortSignal): Promise<boolean> {
-    const query = { collection, hashes: [hash], captures: erasedCaptures(page), ignoresDoubt: true };
+    const query = { collection, hashes: [hash], captures: erasedCaptures(page) };
     return (await this.#parts.index.read("filesWithAttached", query, signal)).length > 0;
   }
 
@@ -330,7 +330,7 @@ export class PageFiles {
     const having = async (hashes: readonly string[], wanted: readonly Page[]) => {
       if (hashes.length === 0) return [];
       const captures = wanted.flatMap(erasedCaptures);
-      return this.#parts.index.read("filesThatMayHave", { collection, hashes, captures, ignoresDoubt: true }, signal);
+      return this.#parts.index.read("filesThatMayHave", { collection, hashes, captures }, signal);
     };
     const hits = await having(among, pages);
     const found = new Map<string, readonly Page[]>();

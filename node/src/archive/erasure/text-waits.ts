@@ -48,8 +48,10 @@ export class TextWaits {
     const firstAfter = async (done: number): Promise<number> =>
       (await offloads.withdrawnAfter(done, 1, signal))[0]?.sequence ?? Number.POSITIVE_INFINITY;
     if ((await firstAfter(this.#parts.textGoneUpTo())) <= awaited) return false;
+    // One after the other, because each needs free space.
+    if (!(await siteList.rewrite(signal))) return false;
     const unwritten = await firstAfter(withdrawals.textIndex.rewrittenUpTo());
     if (unwritten <= awaited) withdrawals.textIndex.rewrite(unwritten);
-    return (await siteList.rewrite(signal)) && unwritten > awaited;
+    return unwritten > awaited;
   }
 }

@@ -13,7 +13,7 @@ export interface WithdrawalDeps {
   readonly blobs: Pick<BlobStore, "markUnsettled">;
   readonly index: Pick<CaptureIndex, "read" | "withdraw">;
   /** Called after each withdrawal. */
-  readonly withdrawn: (collection: string) => void;
+  readonly withdrawn: (collection: string, isReplaced: boolean) => void;
   /** Called when a file could be neither kept nor deleted; the next start resolves it. */
   readonly onCleanupFailed: (hash: string, error: unknown) => void;
   readonly now: () => Date;
@@ -45,7 +45,7 @@ export async function withdrawFile(
     await leave().catch((failure: unknown) => deps.onCleanupFailed(hash, failure));
     throw error;
   }
-  deps.withdrawn(collection);
+  deps.withdrawn(collection, line?.cause === "replaced");
   await leave();
   return true;
 }

@@ -22,7 +22,6 @@ import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { FileEvents } from "../storage/file-events.ts";
-import type { HiddenCaptures } from "./hidden-captures.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface RecordIdParts {
@@ -71,6 +70,7 @@ export class RecordIds extends BackgroundTask {
 
   protected async run(signal: AbortSignal): Promise<void> {
     const { collections, fileEvents, logger } = this.#parts;
+    await this.doubtAll(signal);
     while (!signal.aborted) {
       const changed = fileEvents.next;
       let isDone = true;
@@ -89,38 +89,45 @@ export class RecordIds extends BackgroundTask {
     }
   }
 
+  /** Call it when rules have changed. It reads no file, so that no collection waits for the reads of another. */
+  async doubtAll(signal = this.lifetime): Promise<void> {
+    const { collections, fileEvents } = this.#parts;
+    await Promise.allSettled(collections().map(({ name }) => this.#doubt(name, signal)));
+    fileEvents.notify();
+  }
+
   /** Attaches the collection's orphans to its hidden pages, and hides the others until then. @returns false if a file could not be read */
   async learn(collection: string, signal: AbortSignal): Promise<boolean> {
-    const { index, withdrawnPages, collections } = this.#parts;
-    const config = collections().find(({ name }) => name === collection);
-    const scope = config && scopeOf(config, new Date());
-    const hidings = [...(scope?.hidings ?? []), withdrawnPages.hiddenIn(collection) ?? []].flat();
-    if (hidings.length === 0 && scope?.cutoff === undefined) return true;
-    if (!(await index.read("hasOrphans", collection, signal))) return true;
-    const turn = Symbol();
-    this.#lastTurns.set(collection, turn);
-    const ranges = hidings.flatMap((hiding) => hiding.ranges());
-    const isDone = await this.#identifyFilesWith(collection, ranges, signal);
+    const { turn, unread } = (await this.#doubt(collection, signal)) ?? {};
+    if (unread === undefined) return true;
+    let isDone = true;
+    for (const { hash, size } of unread)
+      if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
+    const isMirror = this.#parts.collections().some(({ name, mirror }) => name === collection && mirror !== undefined);
     // A later call may know of further pages.
     if (isDone && this.#lastTurns.get(collection) === turn)
-      await this.#settle(collection, config?.mirror === undefined ? "settled" : "settled-mirror", signal);
+      await this.#settle(collection, isMirror ? "settled-mirror" : "settled", signal);
     return isDone;
   }
 
-  async #identifyFilesWith(
-    collection: string,
-    ranges: readonly HiddenCaptures[],
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    const { index } = this.#parts;
+  /** Puts the orphans in doubt if a file with a hidden page is unread. @returns `undefined` if nothing is hidden, or there is no orphan */
+  async #doubt(collection: string, signal: AbortSignal) {
+    const { index, withdrawnPages, collections } = this.#parts;
+    const config = collections().find(({ name }) => name === collection);
+    const { hidings = [], cutoff } = (config && scopeOf(config, new Date())) ?? {};
+    const withdrawn = withdrawnPages.hiddenIn(collection);
+    if (withdrawn === undefined && hidings.length === 0 && cutoff === undefined) return undefined;
+    if (!(await index.read("hasOrphans", collection, signal))) return undefined;
+    const turn = Symbol();
+    this.#lastTurns.set(collection, turn);
+    // A rule can cover nearly all files. They are not read for conversions, which have an address that rules apply to.
+    const rules = (await index.read("hasOnlyConversions", collection, signal)) ? [] : hidings;
+    const ranges = [...rules, ...(withdrawn ? [withdrawn] : [])].flatMap((hiding) => hiding.ranges());
     const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
-    let isDone = true;
-    for (const { hash, size } of await index.read("unidentified", { collection, hashes }, signal)) {
-      if (size === undefined) continue;
-      await this.#settle(collection, "in-doubt", signal);
-      if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
-    }
-    return isDone;
+    const files = await index.read("unidentified", { collection, hashes }, signal);
+    const unread = files.flatMap(({ hash, size }) => (size === undefined ? [] : { hash, size }));
+    if (unread.length > 0) await this.#settle(collection, "in-doubt", signal);
+    return { turn, unread };
   }
 
   async #settle(collection: string, settlement: Settlement, signal: AbortSignal): Promise<void> {

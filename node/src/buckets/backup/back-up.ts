@@ -57,6 +57,8 @@ export interface BackupParts extends Inspected {
   /** Called before the files are sent, and again when the backup is complete. */
   readonly onFindings: (findings: BucketFindings) => void;
   readonly onComplete: () => void;
+  /** Called if it supersedes a backup whose files or key the archive lacks. */
+  readonly onLossAccepted: () => Promise<unknown>;
   readonly expire: ExpiryStep;
 }
 
@@ -71,8 +73,6 @@ interface Omissions {
 
 interface MadeBackup extends Omissions {
   readonly name: string;
-  /** Whether it supersedes a backup whose files or key the archive lacks. */
-  readonly acceptsLoss: boolean;
 }
 
 interface Sending extends BackupParts {
@@ -118,6 +118,8 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   const sending = { ...parts, at, bucket, end, sealed, origin, ownJournal, previous: backups.at(-1) };
   const { unheld, ...omissions } = await sendArchive(sending, signal);
   parts.onComplete();
+  if (uncontinued.length < compared.uncontinued.length || missingKey !== compared.missingKey)
+    await parts.onLossAccepted();
   // No backup expires for one whose journal was damaged while it was sent.
   await requireIntactLines(parts.journal, signal);
   await removeOldBackups(
@@ -127,8 +129,7 @@ export async function backUp(parts: BackupParts, signal: AbortSignal): Promise<M
   onFindings(
     await findingsOf({ reader: await readBackups(bucket, signal), uncontinued, missingKey, lastUnchecked }, archive),
   );
-  const acceptsLoss = uncontinued.length < compared.uncontinued.length || missingKey !== compared.missingKey;
-  return { name: at, acceptsLoss, ...omissions };
+  return { name: at, ...omissions };
 }
 
 /** For the backups of earlier versions, so that their files are counted only once. */

@@ -478,7 +478,7 @@ function reportAfter(
 
 async function attempt(
   parts: BackupsParts,
-  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "expire">,
+  run: Omit<BackupParts, "collections" | "stored" | "secrets" | "survey" | "expire" | "onLossAccepted">,
   signal: AbortSignal,
 ): Promise<Outcome> {
   const { collectionList, stored, secrets, survey, logger, unlessRead, recoverRestrictions, journalFixity } = parts;
@@ -489,7 +489,7 @@ async function attempt(
     const { backUp } = await import("./back-up.ts");
     const expire: ExpiryStep = async (deletion) => secrets.damage === undefined && unlessRead(deletion);
     const collections = collectionList.declared();
-    const { name, acceptsLoss, damaged, leftAtSources, listsProblem } = await backUp(
+    const { name, damaged, leftAtSources, listsProblem } = await backUp(
       {
         ...run,
         collections,
@@ -497,11 +497,11 @@ async function attempt(
         secrets,
         survey,
         expire,
+        onLossAccepted: () => parts.lastingWarnings.dismiss("volume-lost"),
         erasedElsewhere: await parts.history.erasedElsewhere(signal),
       },
       signal,
     );
-    if (acceptsLoss) await parts.lastingWarnings.dismiss("volume-lost");
     const made = { result: "Succeeded", name, ...(leftAtSources > 0 && { leftAtSources }) } as const;
     logger.info({ damaged: damaged.length, leftAtSources }, "the archive is backed up");
     if (damaged.length === 0 && leftAtSources > 0 && run.place.includeInPlace === true)

@@ -124,13 +124,14 @@ export class Scrubber {
   }
 
   #vacuum(file: string, withdrawal: number): void {
-    // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it.
+    // The temporary copy goes beside the database, because neither the memory nor `/tmp` may have room for it. The folder is
+    // a setting of the whole process, and stays, because another thread may be about to use it.
     const folder = dirname(file).replaceAll("'", "''");
     this.#database.exec(`PRAGMA temp_store = FILE; PRAGMA temp_store_directory = '${folder}'`);
     try {
       this.#database.exec("DROP TABLE IF EXISTS filler; VACUUM");
     } finally {
-      this.#database.exec("PRAGMA temp_store_directory = ''; PRAGMA temp_store = MEMORY");
+      this.#database.exec("PRAGMA temp_store = MEMORY");
     }
     this.#freePages = "clean";
     this.#vacuumed = withdrawal;

@@ -118,7 +118,7 @@ export class OpenSearchEngine {
       resume: () => {
         for (const indexing of this.#indexers) indexing.resume();
       },
-      withdrew: () => this.#withdrew(),
+      withdrew: (isReplaced) => this.#withdrew(isReplaced),
       withoutText: (sequence, signal) => this.#withoutText(sequence, signal),
       textRemovedUpTo: () =>
         Math.min(this.#withdrawn.sequence, this.#embedded?.textRemovedUpTo() ?? Number.POSITIVE_INFINITY),
@@ -275,8 +275,8 @@ export class OpenSearchEngine {
     });
   }
 
-  #withdrew(): void {
-    for (const indexing of this.#indexers) indexing.withdrew();
+  #withdrew(isReplaced = false): void {
+    for (const indexing of this.#indexers) indexing.withdrew(isReplaced);
     this.#readCatalog(async () => {});
   }
 

@@ -135,8 +135,8 @@ export function createIndexing(
     textBacklog: () => meter.summary(performance.now()),
     gapsUpTo: (sequence) => gaps.upTo(sequence, switchedOff.list()),
     searchable: (sequence, signal) => progress.until(sequence, signal),
-    withdrew: () => {
-      isHeldUp = indexer.isRewriting;
+    withdrew: (isReplaced = false) => {
+      isHeldUp = (isHeldUp || !isReplaced) && indexer.isRewriting;
       reserve.withdrew();
       indexer.resume();
       indexer.wake();

@@ -266,8 +266,6 @@ export function openArchive(parts: ArchiveParts): Archive {
   state.check("collection-name-refused", collectionList.publicNames.notes);
   state.check("description-overridden", collectionList.descriptionNotes);
   const mirrorStates = new MirrorStates(settings, edits);
-  // New exclusions may cover the page of an orphan.
-  settings.onChange("collections", () => fileEvents.notify());
   const isOpen = () => state.phase === "Serving" || state.phase === "Degraded";
   createCollectionMetrics(
     parts.registry,
@@ -350,6 +348,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     }
     await reportUndeclared(signal);
     settings.onChange("collections", () => void reportUndeclared().catch(() => undefined));
+    settings.onChange("collections", () => void recordIds.doubtAll());
     await fullText.start(signal);
     volume.start();
     watch.start();
@@ -478,9 +477,9 @@ function createIngest(
       fullText.committed(sequence);
       fileEvents.notify();
     },
-    withdrawn: (collection) => {
+    withdrawn: (collection, isReplaced) => {
       withdrawalCounts.add(collection, "files");
-      fullText.withdrew();
+      fullText.withdrew(isReplaced);
       fileEvents.notify();
     },
     ...hooks,

@@ -348,7 +348,7 @@ function pageWithdrawalService(
 ): PageWithdrawalService {
   const filesWith = async (query: FilesWithCapturesInput, signal: AbortSignal): Promise<ReadonlySet<string>> => {
     if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
-    return new Set(await index.read("filesWithCaptures", query, signal));
+    return new Set(await index.read("filesWithCaptures", { withDoubt: true, ...query }, signal));
   };
   const mayHaveCaptures: PageWithdrawalService["mayHaveCaptures"] = async (collection, hashes, captures, signal) =>
     captures.length === 0 ? [] : index.read("filesThatMayHave", { collection, hashes, captures }, signal);
@@ -421,7 +421,7 @@ function pageWithdrawalService(
         ? { ...previewed, name: collection }
         : collectionList.all().find(({ name }) => name === collection);
       if (entry === undefined) return new Set(hashes);
-      return filesWith({ collection, hashes, captures: hiddenUnder(entry) }, signal);
+      return filesWith({ collection, hashes, captures: hiddenUnder(entry), withDoubt: !previewed }, signal);
     },
     attachedRanges: async (input, signal) =>
       input.ranges.length === 0 ? [] : index.read("attachedRanges", input, signal),
@@ -430,7 +430,7 @@ function pageWithdrawalService(
       const entry = collectionList.all().find(({ name }) => name === collection);
       const captures = entry === undefined ? [] : hiddenUnder({ ...entry, embargoSeconds: 0 });
       if (captures.length === 0) return new Set();
-      return new Set(await index.read("filesWithAttached", { collection, hashes, captures }, signal));
+      return new Set(await index.read("filesWithAttached", { collection, hashes, captures, withDoubt: true }, signal));
     },
   };
 }
