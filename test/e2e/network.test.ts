@@ -165,6 +165,23 @@ describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
     expect(await connect(SITES, "four", address, 8444)).toBe("ECONNREFUSED");
   });
 
+  test("networkPolicy.from admits only the named readers, peers and collectors of metrics", async () => {
+    const address = await archives.field("pod/library-0", "{.status.podIP}");
+    const open = async () => {
+      const results = await Promise.all([8080, 8443, 9090].map((port) => connect(SITES, "four", address, port)));
+      return results.map((result) => result === "open");
+    };
+    const poll = { timeout: CLUSTER_WAIT.deadlineMs };
+    const sites = [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": SITES } } }];
+    const ownNamespace = [{ podSelector: {} }];
+    await archives.patch("library", { networkPolicy: { from: { readers: sites, peers: ownNamespace, metrics: [] } } });
+    await expect.poll(open, poll).toEqual([true, false, false]);
+    expect(await connect(NAMESPACE, "annex-0", address, 8443)).toBe("open");
+    await archives.ready("archivenode/library");
+    await archives.patch("library", { networkPolicy: null });
+    await expect.poll(open, poll).toEqual([true, true, true]);
+  });
+
   test("an archive's pod reaches an unusual port only once its spec names a source there, by IPv4 and by IPv6", async () => {
     expect(await connect(NAMESPACE, "annex-0", new URL(urlOfFour).hostname, SITE_PORT)).toBe("ECONNREFUSED");
     const six = sampleFile({ name: "six", pages: 1 });

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { logged } from "../scripts/command.mjs";
+import { logged, output } from "../scripts/command.mjs";
 import { CACHE } from "./cache-folder.mjs";
 import { goProgram } from "./go-module.mjs";
 import { keyOf, once } from "./once.mjs";
@@ -13,6 +13,8 @@ import { keyOf, once } from "./once.mjs";
 /** `module`: a folder beside this file. `versionFlag`: for programs that check their own version. */
 const PROGRAMS = {
   kstatus: { module: "kstatus" },
+  "kustomize-controller": { module: "flux", main: "github.com/fluxcd/kustomize-controller" },
+  "source-controller": { module: "flux", main: "github.com/fluxcd/source-controller" },
   "network-policies": { module: "network-policies" },
   pulumi: {
     module: "pulumi",
@@ -35,7 +37,7 @@ const FAST_BUILD = ["-trimpath", "-gcflags=all=-N -l -dwarf=false"];
 export async function compiledProgram(name) {
   const { module, main = ".", versionFlag = "" } = PROGRAMS[name];
   const source = fileURLToPath(new URL(`./${module}/`, import.meta.url));
-  const inputs = ["go.mod", "go.sum", "main.go"].map((file) => join(source, file));
+  const inputs = ["go.mod", "go.sum", "main.go"].map((file) => join(source, file)).filter((file) => existsSync(file));
   const path = join(CACHE, "go-programs/bin", name);
   const args = ["build", ...FAST_BUILD, "-ldflags", `-s -w ${versionFlag}`, "-o", path, main];
   const build = async () => logged(`build-${name}`, await goProgram(), args, { cwd: source, env: GO_ENV });
@@ -44,4 +46,14 @@ export async function compiledProgram(name) {
     present: () => existsSync(path),
   });
   return path;
+}
+
+/**
+ * @param {keyof typeof PROGRAMS} name
+ * @returns {Promise<string>} the read-only folder with the sources of a compiled program
+ */
+export async function sourcesOf(name) {
+  const { module, main = "." } = PROGRAMS[name];
+  const cwd = fileURLToPath(new URL(`./${module}/`, import.meta.url));
+  return await output(await goProgram(), ["list", "-f", "{{.Dir}}", main], { cwd, env: GO_ENV });
 }

@@ -1,0 +1,12 @@
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: theatre
+resources: [../../member]
+patches:
+  - patch: |
+      apiVersion: archivestream.io/v1alpha1
+      kind: ArchiveNode
+      metadata: { name: archive }
+      spec:
+        displayName: Theatre collection
+        collections: [{ name: playbills, access: Public }]

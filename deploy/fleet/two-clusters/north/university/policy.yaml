@@ -1,0 +1,11 @@
+# Fills the collection `papers` from every listed archive that offers one.
+apiVersion: archivestream.io/v1alpha1
+kind: SyncPolicy
+metadata:
+  name: papers
+spec:
+  nodeName: archive
+  peerSelector: {}
+  direction: Both
+  collections: { exclude: [inbox] }
+  interval: 5m
