@@ -346,9 +346,14 @@ function pageWithdrawalService(
   others: OtherCollections,
   erasures: ErasureStore,
 ): PageWithdrawalService {
+  /** Orphans are in doubt only while their collection hides something, which a preview does not make it do. */
+  const withDoubt = (query: FilesWithCapturesInput): FilesWithCapturesInput => {
+    const entry = collectionList.all().find(({ name }) => name === query.collection);
+    return { ...query, withDoubt: entry !== undefined && hiddenUnder(entry).length > 0 };
+  };
   const filesWith = async (query: FilesWithCapturesInput, signal: AbortSignal): Promise<ReadonlySet<string>> => {
     if (query.captures.length === 0 || query.hashes.length === 0) return new Set();
-    return new Set(await index.read("filesWithCaptures", { withDoubt: true, ...query }, signal));
+    return new Set(await index.read("filesWithCaptures", withDoubt(query), signal));
   };
   const mayHaveCaptures: PageWithdrawalService["mayHaveCaptures"] = async (collection, hashes, captures, signal) =>
     captures.length === 0 ? [] : index.read("filesThatMayHave", { collection, hashes, captures }, signal);
@@ -409,19 +414,18 @@ function pageWithdrawalService(
     restrictedOf: (collection, hashes, signal) =>
       filesWith({ collection, hashes, captures: pages.hiddenIn(collection)?.ranges() ?? [] }, signal),
     mayHaveCaptures,
-    mayHavePages: (collection, hashes, asked, signal) =>
-      mayHaveCaptures(
-        collection,
-        hashes,
-        asked.flatMap((page) => hiddenCaptures(page)),
-        signal,
-      ),
+    mayHavePages: async (collection, hashes, asked, signal) => {
+      const captures = asked.flatMap((page) => hiddenCaptures(page));
+      return captures.length === 0
+        ? []
+        : index.read("filesThatMayHave", withDoubt({ collection, hashes, captures }), signal);
+    },
     withHiddenCaptures: async (collection, hashes, signal, previewed) => {
       const entry = previewed
         ? { ...previewed, name: collection }
         : collectionList.all().find(({ name }) => name === collection);
       if (entry === undefined) return new Set(hashes);
-      return filesWith({ collection, hashes, captures: hiddenUnder(entry), withDoubt: !previewed }, signal);
+      return filesWith({ collection, hashes, captures: hiddenUnder(entry) }, signal);
     },
     attachedRanges: async (input, signal) =>
       input.ranges.length === 0 ? [] : index.read("attachedRanges", input, signal),
@@ -430,7 +434,7 @@ function pageWithdrawalService(
       const entry = collectionList.all().find(({ name }) => name === collection);
       const captures = entry === undefined ? [] : hiddenUnder({ ...entry, embargoSeconds: 0 });
       if (captures.length === 0) return new Set();
-      return new Set(await index.read("filesWithAttached", { collection, hashes, captures, withDoubt: true }, signal));
+      return new Set(await index.read("filesWithAttached", withDoubt({ collection, hashes, captures }), signal));
     },
   };
 }
