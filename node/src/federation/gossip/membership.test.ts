@@ -29,12 +29,12 @@ test("a peer becomes suspect after a missed probe, dead after the suspicion time
   expect(members.counts()).toEqual({ alive: 1, suspect: 0, dead: 0, unknown: 0 });
 });
 
-test("a peer that only others reach is reported as dead after two probes and half a minute, until it answers", () => {
+test("a peer that only others reach is reported as dead after half a minute, until it answers", () => {
   const reported: string[] = [];
   const members: Membership = new Membership(rotating, () => reported.push(members.reportedStateOf(A)));
   members.keepOnly(new Set([A]), 0);
   members.answered(A, 0);
-  members.unanswered(A, 60_000);
+  for (const nowMs of [50_000, 55_000, 60_000]) members.unanswered(A, nowMs);
   expect([members.reportedStateOf(A), members.urgent()]).toEqual(["alive", [A]]);
   members.answered(A, 65_000);
   for (const nowMs of [70_000, 75_000, 94_000]) members.unanswered(A, nowMs);

@@ -14,8 +14,9 @@ interface Member {
   readonly answeredMs: number | undefined;
   /** When it last called this node; `undefined`: never, since this process started. */
   readonly heardMs: number | undefined;
-  /** Since its last answer to this node. Other nodes may still reach it. */
-  readonly missed?: "once" | "too-long" | undefined;
+  /** The first probe that it has missed since its last answer to this node. Other nodes may still reach it. */
+  readonly missedMs?: number | undefined;
+  readonly isCutOff?: boolean;
 }
 
 /** Whether the peer has answered or called since this process started. */
@@ -111,7 +112,7 @@ export class Membership {
    */
   reportedStateOf(nodeId: string): PeerState {
     const member = this.#members.get(nodeId);
-    if (member?.missed === "too-long") return "dead";
+    if (member?.isCutOff) return "dead";
     return member !== undefined && (wasSeen(member) || member.state === "dead") ? member.state : "unknown";
   }
 
@@ -123,8 +124,8 @@ export class Membership {
   answered(nodeId: string, nowMs: number): void {
     const member = this.#members.get(nodeId);
     if (member === undefined) return;
-    this.#members.set(nodeId, { ...member, answeredMs: nowMs, missed: undefined });
-    if (member.missed === "too-long" && member.state === "alive") this.#changed({ nodeId, from: "dead", to: "alive" });
+    this.#members.set(nodeId, { ...member, answeredMs: nowMs, missedMs: undefined, isCutOff: false });
+    if (member.isCutOff && member.state === "alive") this.#changed({ nodeId, from: "dead", to: "alive" });
     this.#setState(nodeId, "alive", nowMs);
   }
 
@@ -136,10 +137,11 @@ export class Membership {
   /** Called for each probe that the peer has not answered itself, also if others vouch for it. */
   unanswered(nodeId: string, nowMs: number): void {
     const member = this.#members.get(nodeId);
-    if (member?.answeredMs === undefined || member.missed === "too-long") return;
-    const isTooLong = member.missed === "once" && nowMs - member.answeredMs >= GOSSIP_LIMITS.cutOffMs;
-    this.#members.set(nodeId, { ...member, missed: isTooLong ? "too-long" : "once" });
-    if (!isTooLong) this.prioritise(nodeId);
+    if (member?.answeredMs === undefined || member.isCutOff) return;
+    const { answeredMs, missedMs = nowMs } = member;
+    const isCutOff = nowMs - answeredMs >= GOSSIP_LIMITS.cutOffMs && nowMs - missedMs >= GOSSIP_LIMITS.cutOffMs / 2;
+    this.#members.set(nodeId, { ...member, missedMs, isCutOff });
+    if (!isCutOff) this.prioritise(nodeId);
     else if (member.state !== "dead") this.#changed({ nodeId, from: member.state, to: "dead" });
   }
 

@@ -180,7 +180,8 @@ export class Neighbours {
   #found(nodeId: string, result: ProbeResult, isSilent: boolean): void {
     const nowMs = this.#parts.clock.nowMs();
     this.#parts.probed(result);
-    if (result !== "answered") this.#membership.unanswered(nodeId, nowMs);
+    // A peer that has announced its shutdown gets the whole suspicion timeout to return.
+    if (result !== "answered" && !this.piggyback.isLeaving(nodeId)) this.#membership.unanswered(nodeId, nowMs);
     if (result === "missed") {
       if (isSilent && this.stateOf(nodeId) === "alive") this.piggyback.suspect(nodeId);
       this.#membership.missed(nodeId, nowMs);
