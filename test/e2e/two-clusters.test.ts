@@ -75,9 +75,13 @@ function follow(heading: string): Promise<string> {
 const plugin = (team: Team, command: string) =>
   shell(`kubectl archive ${command} --context ${contextOf(team)} -n ${team}`);
 const map = (format: string) => shell(`kubectl archive map -A --context north --context south -o ${format}`);
-const routes = async () => (JSON.parse(await map("json")) as FederationMap).routes;
+const mapped = async () => JSON.parse(await map("json")) as FederationMap;
+const routes = async () => (await mapped()).routes;
 const search = async (team: Team, words: string) =>
-  JSON.parse(await plugin(team, `search archive '${words}' --json`)) as { hits: { url: string }[] };
+  JSON.parse(await plugin(team, `search archive '${words}' --json`)) as {
+    hits: { url: string }[];
+    totalIsLowerBound: boolean;
+  };
 const found = async (team: Team, words: string) => (await search(team, words)).hits.map(({ url }) => url).sort();
 
 async function upload(team: Team, { bytes }: SampleFile): Promise<void> {
@@ -170,6 +174,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
     const member = join(cwd, FLEET, "member/archive.yaml");
     const addresses = (await readFile(member, "utf8"))
       .replaceAll(/(\w+)\.archives\.example\.org/g, (_name, team: string) => addressOf(team))
+      .replace("10.0.0.0/8", "198.18.0.0/15")
       .replace("10.20.0.0/16", Object.values(NETWORKS).join());
     await writeFile(member, addresses);
     await shell(`git init -q --bare ../fleet.git; git init -q -b main; git remote add origin ../fleet.git
@@ -203,7 +208,9 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
       ["institute", "papers", "university"],
     ] as const)
       await expect.poll(() => hashAt(holder, collection, fileOf(owner)), POLL).toBe(fileOf(owner).sha256);
-    await expect.poll(() => map("json"), POLL).toContain('"fewestCopies":2');
+    const safe = async () =>
+      (await mapped()).collections.flatMap(({ name, fewestCopies }) => (fewestCopies === 2 ? name : []));
+    await expect.poll(safe, POLL).toEqual(expect.arrayContaining(["news", "maps"]));
     const picture = process.env["ARCHIVE_TEST_MAP"];
     if (picture) await writeFile(picture, `${await map("svg")}\n`);
   });
@@ -217,7 +224,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
     const partial = await search("theatre", "wordnewspaper OR wordtheatre");
     expect.soft(partial).toMatchObject({ totalIsLowerBound: true, hits: [{}, {}] });
     const printed = await plugin("theatre", "search archive wordnewspaper 2>&1");
-    expect.soft(printed.match(/^peer \w+: .+/gm), printed).toHaveLength(3);
+    expect.soft(printed).toMatch(/at least 0\n(?:.*\n)*peer \w+: there is no connection to it now/);
     await route();
     await timed("until the routes are back", expect.poll(cut, POLL).toEqual([]));
     await expect.poll(() => found("theatre", "wordnewspaper"), POLL).toEqual(fileOf("newspaper").urls);
@@ -233,23 +240,25 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
       "until it has healed",
       expect.poll(pipeline, { ...POLL, timeout: 300_000 }).toContain('"status":"True"'),
     );
-    expect(await found("newspaper", "wordnewspaper")).toEqual(fileOf("newspaper").urls);
+    // On a busy machine, the first search of a pod can run out of time, and then says so.
+    const { hits, totalIsLowerBound } = await search("newspaper", "wordnewspaper");
+    expect(hits.length === 2 || totalIsLowerBound).toBe(true);
+    await expect.poll(() => found("newspaper", "wordnewspaper"), POLL).toEqual(fileOf("newspaper").urls);
   });
 
   test("a deleted cluster returns with all files and takedowns, from backups and from a mirror", async () => {
     const later = sampleFile({ name: "later", pages: 1 });
-    for (const team of ["institute", "newspaper"] as const) await plugin(team, "backup archive");
+    await follow("Make the first backups");
     const hidden = (team: Team) => fileOf(team).urls[1];
     for (const team of ["county", "newspaper"] as const)
       await plugin(team, `withdraw-page archive ${hidden(team)} --collection ${COLLECTIONS[team]} --reason order`);
     await upload("county", later);
     await expect.poll(() => hashAt("city", "county-maps", later), POLL).toBe(later.sha256);
-    const ids = async () =>
-      (JSON.parse(await map("json")) as FederationMap).archives.map(({ nodeID }) => nodeID).sort();
+    const ids = async () => (await mapped()).archives.map(({ nodeID }) => nodeID).sort();
     const before = await ids();
 
     await deleteSouth();
-    await expect.poll(() => map("json"), POLL).toContain('"unknown"');
+    expect((await mapped()).contexts.map(({ unknown }) => unknown !== undefined)).toEqual([false, true]);
     await createSouth();
     await timed("until the cluster is back", follow("Lose a cluster"));
     expect(await ids()).toEqual(before);
@@ -266,6 +275,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
       const { urls, word } = fileOf(team);
       const page = async (url = "") => String(await read(team, `/${COLLECTIONS[team]}/2030id_/${url}`));
       await expect.poll(() => found("theatre", word), POLL).toEqual([urls[0]]);
+      expect(await page(urls[0])).toContain(word);
       expect(await page(hidden(team))).not.toContain(word);
     }
   });

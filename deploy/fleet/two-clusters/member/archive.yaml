@@ -4,8 +4,12 @@ metadata:
   name: archive
 spec:
   trust: { allowListRefs: [{ name: whitelist }] }
-  # The archive tells its peers the address of this load balancer.
-  endpoint: { service: { type: LoadBalancer } }
+  endpoint:
+    service:
+      # The archive tells its peers the address of this load balancer.
+      type: LoadBalancer
+      # The networks from which both clusters connect. It also has the web port, without TLS, so admit nobody else.
+      loadBalancerSourceRanges: [10.0.0.0/8]
   discovery:
     mode: Propose
     # The load balancers of one archive in each cluster. These pass on the addresses of the others.

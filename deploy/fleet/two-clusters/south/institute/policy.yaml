@@ -1,4 +1,4 @@
-# Fills the collection `papers` from every listed archive that offers one.
+# Fills each collection but the inbox, here `papers`, from every listed archive that offers one of its name.
 apiVersion: archivestream.io/v1alpha1
 kind: SyncPolicy
 metadata:
