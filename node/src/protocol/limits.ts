@@ -49,6 +49,8 @@ export const CAMPAIGNS_FEATURE = "campaigns";
 export const GROUPS_FEATURE = "groups";
 /** `condition` in search requests. */
 export const CONDITIONS_FEATURE = "conditions";
+/** `host:` and `site:` in queries may have a path. */
+export const SITE_PATHS_FEATURE = "site-paths";
 /** It hides the records that belong to a hidden page but have another address. */
 export const ATTACHMENTS_FEATURE = "attached-records";
 export const ASFP_FEATURES: readonly string[] = [
@@ -76,6 +78,7 @@ export const ASFP_FEATURES: readonly string[] = [
   WORD_FORMS_FEATURE,
   ATTEST.feature,
   ATTACHMENTS_FEATURE,
+  SITE_PATHS_FEATURE,
 ];
 
 /** Whether a peer supports this node's major version. */

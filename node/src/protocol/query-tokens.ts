@@ -144,22 +144,31 @@ function groupingBracketIn(run: string, { isUrl, isInBrackets }: Surroundings): 
 
 /** Several values of one field are alternatives. */
 function valuesOf(field: string | undefined, written: string): readonly string[] {
-  if (field === "site" || field === "host") return hostsOf(written);
+  if (field === "site" || field === "host") return sitesOf(written);
   if (field === "type") return mediaTypesOfSuffix(written.replace(/^\*?\./, "")) ?? [written];
   if (field === "lang") return [written.replace(/(?<=^[a-z]{2,3})[-_].*$/i, "")];
   if (field === "year") return [written.normalize("NFKC").replace(new RegExp(`[${DASHES}—]|\\.{3}`, "u"), "-")];
   return [field === "url" || field === "tag" ? written : written.replace(/＊$/, "*")];
 }
 
-/** The host of a URL. An international name has two spellings, and crawlers record either. */
-export function hostsOf(written: string): readonly string[] {
-  const [, authority = ""] = /^<?(?:[a-z][a-z0-9+.-]*:\/\/|\/\/)?([^/?#>]*)/i.exec(written.trim()) ?? [];
+const SITE = /^<?(?:[a-z][a-z0-9+.-]*:\/\/|\/\/)?(?:[^/?#>]*@)?([^/?#>]*)([^?#>]*)/i;
+
+/** The host of a URL, with its port and path if it has a path. */
+function sitesOf(written: string): readonly string[] {
+  const [, authority = "", typedPath = ""] = SITE.exec(written.trim()) ?? [];
+  const path = typedPath.replace(/[*.,;]+$/, "").replaceAll(/\s/g, "%20");
+  const hosts = hostsOf(authority);
+  if (hosts.length === 0) return [written];
+  return path.length > 1 ? [`${hosts[0]}${/:\d+$/.exec(authority)?.[0] ?? ""}${path}`] : hosts;
+}
+
+/** An international name has two spellings, and crawlers record either. */
+function hostsOf(authority: string): readonly string[] {
   const host = authority
-    .slice(authority.lastIndexOf("@") + 1)
     .replace(/:\d*$/, "")
     .replace(/^\*?\.|[.,;]$/g, "")
     .toLowerCase();
-  if (host === "") return [written];
+  if (host === "") return [];
   const ascii = /[^\0-\x7f]|%|xn--/.test(host) ? asciiHost(host) : "";
   return ascii === "" || ascii.includes('"') ? [host] : [...new Set([ascii, domainToUnicode(ascii)])];
 }

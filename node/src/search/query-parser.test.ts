@@ -21,10 +21,11 @@ test.each([
   ['“a b" “c d"', '"=a b" "=c d"'],
   ["‘it’s late’", '"=it’s late"'],
   ["“not closed", '"=not closed"'],
-  ["fern –moss −type:pdf", "fern -moss -type:pdf"],
+  ["fern –moss −type:pdf", 'fern -"=moss" -type:pdf'],
   ["year:2010–2014 botan＊", "year:2010-2014 botan*"],
   ["\u200esite：example.org\u200e", "site:example.org"],
-  ["site:https://user@WWW.Example.org:8443/news/?a=1#b", "site:www.example.org"],
+  ["site:https://user@WWW.Example.org:8443/?a=1#b", "site:www.example.org"],
+  ["site:https://user@WWW.Example.org:8443/news/?a=1#b", "site:www.example.org:8443/news/"],
   ["site: example.org/ fern", "site:example.org fern"],
   ["-site:https://Bücher.example/", "-site:xn--bcher-kva.example -site:bücher.example"],
   ["host:xn--bcher-kva.example.", "host:xn--bcher-kva.example host:bücher.example"],
@@ -36,7 +37,7 @@ test.each([
 });
 
 test.each([
-  "fern OR moss* -a title:c year:2010..2014 type:image",
+  "fern OR moss* -ab* title:c year:2010..2014 type:image",
   "rock ’n’ roll it’s l’eau ‘tis",
   "1914–1918 a – b --verbose",
   "url:https://example.org/«a»?site:b",

@@ -88,8 +88,23 @@ function toFilter(part: Part): FacetFilter | undefined {
   const field = FILTER_FIELDS[part.field ?? ""];
   const written = part.phrase ?? part.word;
   if (field === "urlkey") return written === "" ? undefined : { field, value: surt(written) };
+  if (field === "host" && hasPath(written)) return belowPath(written);
   const value = written.toLowerCase();
   return field === undefined || value === "" ? undefined : { field, value };
+}
+
+const hasPath = (site: string): boolean => /^[^/]+\/./.test(site);
+
+/** Keys have no closing slash. With one, the path is a folder, and `/choir/` does not find `/choirs`. */
+function belowPath(site: string): FacetFilter {
+  const key = surt(`http://${site}`);
+  const prefixes = site.endsWith("/") ? [`${key}/`, `${key}?`] : [key];
+  return { field: "host", value: site.replace(/[:/].*/s, "").toLowerCase(), below: { key, prefixes } };
+}
+
+/** Whether a query in the plain syntax needs the protocol's feature `site-paths`. */
+export function filtersByPath({ query, condition = [] }: PlainText): boolean {
+  return [query, ...condition].flatMap(split).some((part) => toFilter(part)?.below !== undefined);
 }
 
 function toYears(part: Part): { from: number; to: number } {

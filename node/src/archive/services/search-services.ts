@@ -26,6 +26,8 @@ export interface FacetFilter {
    */
   readonly field: "host" | "type" | "language" | "urlkey" | "tag";
   readonly value: string;
+  /** Of a `host` with a path: only the page with this key counts, and those whose keys have one of the prefixes. */
+  readonly below?: { readonly key: string; readonly prefixes: readonly string[] };
 }
 
 export type Operator = "AND" | "OR";

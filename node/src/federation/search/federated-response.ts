@@ -197,7 +197,8 @@ const REASONS: Readonly<Record<Exclude<PeerSearchStatus, "ok">, string>> = {
   dead: "it has not responded for a while",
   refused: "it refused this query, or currently accepts no queries from this archive",
   incompatible: "its response cannot be used, or is ranked by other rules: its hits come last",
-  unsupported: "it cannot evaluate this combination of AND, OR and NOT, so its pages are missing",
+  unsupported:
+    "it cannot evaluate this combination of AND, OR and NOT, or a path after site:, so its pages are missing",
   not_selected: "other peers were preferred, up to the number that this archive is configured to query",
   not_needed: "its summary shows no matches, but may lack pages of the last few minutes",
   covered: "other archives answered for it, from copies that may lack pages of the last few minutes",
@@ -283,7 +284,7 @@ export const NOTICES = {
   inexactPeers: (peers: number) =>
     `${peers} of the peers matched quoted words and prefixes by their stems, so other forms of the words may be found or excluded, and hits of prefixes may be missing`,
   unsupported: (peers: number) =>
-    `${peers} of the peers cannot evaluate this combination of AND, OR and NOT: search for its alternatives one by one`,
+    `${peers} of the peers cannot evaluate this combination of AND, OR and NOT, or a path after site: search for the alternatives one by one, and without a path`,
 } as const;
 
 /** One notice must not hide another. */

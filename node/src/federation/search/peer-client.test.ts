@@ -67,6 +67,12 @@ function clientFor(primary: Json, alternate: Json) {
   return { search, sent, aborted, health };
 }
 
+test("a peer that cannot filter by path is not asked for one", async () => {
+  const { search, sent } = clientFor(responding(200), responding(200));
+  expect(await search({ ...QUERY, message: { ...QUERY.message, query: "word -site:a.org/b" } })).toBe("unsupported");
+  expect(sent).toEqual([]);
+});
+
 test("a request that is larger than the protocol allows is not sent", async () => {
   const { search, sent } = clientFor(responding(413), responding(413));
   const message = { ...QUERY.message, filters: { collections: Array.from({ length: 64 }, () => "a".repeat(63)) } };

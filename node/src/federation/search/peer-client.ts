@@ -2,6 +2,7 @@
  * Sends a query to one peer and classifies the outcome; a failure is a status, not an exception. Slow requests are
  * hedged, and peers that failed before get trial queries.
  */
+
 import type { Audience } from "../../archive/services/view.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
 import { requestedWaitMs } from "../../model/crawls/retry-after.ts";
@@ -9,11 +10,12 @@ import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { type Clock, Deadline } from "../../platform/lifecycle/deadline.ts";
 import { untilAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { PeerError } from "../../platform/outgoing/errors.ts";
-import { CONDITIONS_FEATURE } from "../../protocol/limits.ts";
+import { CONDITIONS_FEATURE, SITE_PATHS_FEATURE } from "../../protocol/limits.ts";
 import { REQUEST_ID_HEADER } from "../../protocol/request-id.ts";
 import { SEARCH_LIMITS, type SearchRequestMessage } from "../../protocol/search-messages.ts";
 import { WORD_FORMS_FEATURE, withoutWordForms } from "../../protocol/word-forms.ts";
 import { isTimeout, SearchError } from "../../search/errors.ts";
+import { filtersByPath } from "../../search/query-parser.ts";
 import type { KnownPeer, PeerCall, PeerCalls } from "../peers/peer-calls.ts";
 import {
   type Leaf,
@@ -110,6 +112,7 @@ export class PeerClient {
     const { clock } = this.#deps;
     const startedMs = clock.monotonicMs();
     const tookMs = (): number => Math.round(clock.monotonicMs() - startedMs);
+    if (lacksPaths(peer, message)) return { status: "unsupported", tookMs: 0 };
     const isByStems = !hasWordForms(peer);
     const body = messageFor(peer, message, deadline);
     // The names of collections and the hits of a second round can make a long query too long.
@@ -246,6 +249,11 @@ function messageFor(peer: KnownPeer, message: SearchRequestMessage, { leftMs }: 
 
 export function hasWordForms({ features }: KnownPeer): boolean {
   return features?.includes(WORD_FORMS_FEATURE) === true;
+}
+
+/** Such a peer would read the path as a part of the host, and find nothing. */
+function lacksPaths({ features }: KnownPeer, message: SearchRequestMessage): boolean {
+  return features?.includes(SITE_PATHS_FEATURE) !== true && filtersByPath(message);
 }
 
 /** Peers without the feature ignore a condition. They find too many pages, or refuse what remains of the query. */

@@ -7,7 +7,7 @@ import type { FederatedRequest, FederatedResponse } from "../../archive/archive.
 import type { Coordination } from "../coordination/coordination.ts";
 
 /** Part of each key, because the store outlives an upgrade. Change it when a query gets other hits. */
-const MATCHING_RULES = "word-forms";
+const MATCHING_RULES = "site-paths";
 
 export class SearchCache {
   readonly #store: Pick<Coordination, "keep" | "recall">;

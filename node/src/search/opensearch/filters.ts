@@ -172,7 +172,14 @@ const FILTERS: Readonly<Record<FacetFilter["field"], (values: readonly string[])
 
 /** Documents that match any of some filters of one field. */
 export function anyFilter(filters: readonly FacetFilter[]): Query {
-  return FILTERS[filters[0]?.field ?? "urlkey"](filters.map(({ value }) => value));
+  const byValue = FILTERS[filters[0]?.field ?? "urlkey"](filters.flatMap(({ value, below }) => (below ? [] : value)));
+  const paths = filters
+    .flatMap(({ below }) => below ?? [])
+    .flatMap(({ key, prefixes }) => [
+      { term: { urlkey: keyOf(key) } },
+      ...prefixes.map((prefix) => ({ prefix: { urlkey: keyOf(prefix) } })),
+    ]);
+  return paths.length === 0 ? byValue : { bool: { should: [byValue, ...paths], minimum_should_match: 1 } };
 }
 
 /** Documents that a query may find, regardless of its words. */

@@ -2,6 +2,7 @@
  * Filters documents by host, type, language and collection. For each query, a value such as a host is compared once,
  * not once for each document that has it.
  */
+import { type KeyRange, keysBeginning, onlyKey } from "../../archive/catalog/key-ranges.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { FacetFilter, IndexQuery } from "./index-query.ts";
 
@@ -46,16 +47,31 @@ function byAttribute(ids: Uint32Array, values: number, isWanted: (id: number) =>
   };
 }
 
-/** Ids of the pages with a key. */
-type PagesOf = (urlkey: string) => readonly number[];
+/** Ids of the pages whose keys are in a range. */
+export type PagesOf = (keys: KeyRange) => readonly number[];
+
+function byPages(ranges: readonly KeyRange[], columns: DocColumns, pagesOf: PagesOf): DocFilter {
+  const pages = new Set(ranges.flatMap(pagesOf));
+  return (doc) => pages.has(columns.page[doc] ?? 0);
+}
 
 /** Passes the documents that match any of some filters of one field. */
 export function anyFilter(requested: readonly FacetFilter[], columns: DocColumns, pagesOf: PagesOf): DocFilter {
   const field = requested[0]?.field ?? "urlkey";
   if (field === "urlkey" || field === "tag") {
-    const pages = new Set(requested.flatMap(({ value }) => pagesOf(value)));
-    return (doc) => pages.has(columns.page[doc] ?? 0);
+    const keys = requested.map(({ value }) => onlyKey(value));
+    return byPages(keys, columns, pagesOf);
   }
+  const paths = requested.flatMap(({ below }) =>
+    below ? [onlyKey(below.key), ...below.prefixes.map(keysBeginning)] : [],
+  );
+  if (paths.length === 0) return byValues(field, requested, columns);
+  const hosts = requested.filter(({ below }) => below === undefined);
+  const [isBelow, isOfHost] = [byPages(paths, columns, pagesOf), byValues(field, hosts, columns)];
+  return (doc) => isBelow(doc) || isOfHost(doc);
+}
+
+function byValues(field: Attribute, requested: readonly FacetFilter[], columns: DocColumns): DocFilter {
   const { host, kind, kinds, hosts, mimes, languages } = columns;
   const isWanted = (value: string): boolean =>
     requested.some((filter) => MATCHERS[field](value.toLowerCase(), filter.value.toLowerCase()));

@@ -17,7 +17,7 @@ import { bestMatches, type ScoredDocument, withImpacts } from "./best-matches.ts
 import { conditionFilter } from "./condition-filter.ts";
 import { firstByDate } from "./date-order.ts";
 import { DocColumns } from "./doc-columns.ts";
-import { anyFilter, docFilters } from "./doc-filter.ts";
+import { anyFilter, docFilters, type PagesOf } from "./doc-filter.ts";
 import { hasDocUpTo } from "./doc-sets.ts";
 import { COUNTED_VALUES, countFacets, MERGED_FACET_VALUES, yearsOfPages } from "./facets.ts";
 import { PositionFeatureReader } from "./features.ts";
@@ -106,7 +106,7 @@ const statements = (database: DatabaseSync) => ({
   listed: database.prepare(
     "SELECT collection, urlkey, url FROM docs JOIN pages ON pages.id = docs.page WHERE docs.id = ?",
   ),
-  page: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey = ?"),
+  pagesIn: database.prepare("SELECT id FROM pages WHERE collection = ? AND urlkey >= ? AND urlkey < ?"),
   urlkeys: database.prepare("SELECT urlkey FROM json_each(?) wanted CROSS JOIN pages ON pages.id = wanted.value"),
   dataVersion: database.prepare("PRAGMA data_version"),
 });
@@ -374,8 +374,8 @@ export class Matcher {
       .filter(({ isUnread }) => !isUnread)
       .map((group) => (query.order === undefined ? group : { ...group, relaxable: false }));
     const wanted = { ...resolved, groups };
-    const pagesOf = (urlkey: string) =>
-      query.scopes.flatMap(({ name }) => this.#sql.page.all(name, urlkey).map((row) => Number(row["id"])));
+    const pagesOf: PagesOf = ({ keyFrom, keyTo }) =>
+      query.scopes.flatMap(({ name }) => this.#sql.pagesIn.all(name, keyFrom, keyTo).map((row) => Number(row["id"])));
     const filters = docFilters(query, columns, pagesOf);
     const meetsCondition =
       query.condition &&

@@ -14,6 +14,7 @@ import { folded } from "./site-rows.ts";
  */
 interface Searched {
   readonly host: string;
+  readonly path: string;
   readonly title: string;
   readonly all: string;
 }
@@ -41,7 +42,7 @@ function searchedOf(note: SiteSetting): Searched {
   const { title = "", description = "", creator = "", subjects = [], path = "" } = note;
   const host = plainHost(note.host).replace(/:\d+$/, "");
   const all = [title, description, creator, ...subjects, domainToUnicode(host) + path].map(spaced).join("");
-  const searched = { host: `.${host}`, title: spaced(title), all };
+  const searched = { host: `.${host}`, path: `${path.toLowerCase()}/`, title: spaced(title), all };
   searchedTexts.set(note, searched);
   return searched;
 }
@@ -49,11 +50,14 @@ function searchedOf(note: SiteSetting): Searched {
 function partTest(part: Part, field: "title" | "all"): Test {
   const { value, isQuoted, negated } = part;
   if (kindOf(part) === "host") {
-    const end = `.${plainHost(asciiHost(typedHost(value).replace(/:\d+$/, "")))}`;
-    return ({ host }) => host.endsWith(end) !== negated;
+    const [name = "", ...folders] = value.split("/");
+    const end = `.${plainHost(asciiHost(typedHost(name).replace(/:\d+$/, "")))}`;
+    const below = `/${folders.join("/")}`.toLowerCase();
+    return ({ host, path }) =>
+      (folders.length === 0 ? host.endsWith(end) : host === end && path.startsWith(below)) !== negated;
   }
   const words = spaced(plainHost(value.replace(/^https?:\/\//i, "")));
-  const isPrefix = !isQuoted && (value.endsWith("*") || words.trim().length >= MIN_PREFIX_CHARS);
+  const isPrefix = !isQuoted && (value.endsWith("*") || (!negated && words.trim().length >= MIN_PREFIX_CHARS));
   const wanted = isPrefix ? words.trimEnd() : words;
   return (site) => site[part.field === "title" ? "title" : field].includes(wanted) !== negated;
 }

@@ -5,16 +5,16 @@ import { understoodQuery } from "./understood-query.ts";
 
 test.each([
   ["otters AND herons", '"otters" "herons"'],
-  ["otters NOT herons", '"otters" -"herons"'],
+  ["otters NOT herons", '"otters" -"=herons"'],
   ['"otters" AND NOT "sea birds"', '"=otters" -"=sea birds"'],
   ["(herons OR badg*) AND swim", '"herons" OR badg* "swim"'],
   ["（a OR b）AND(c OR d),", '"a" OR "b" "c" OR "d"'],
-  ["a NOT(b OR type:pdf)", '"a" -"b" -type:pdf'],
-  ["a NOT b OR c", '"a" -"b" -"c"'],
-  ["a -(b OR c) year:2014", '"a" -"b" -"c" year:2014'],
+  ["a NOT(b OR type:pdf)", '"a" -"=b" -type:pdf'],
+  ["a NOT b OR c", '"a" -"=b" -"=c"'],
+  ["a -(b OR c) year:2014", '"a" -"=b" -"=c" year:2014'],
   ["NOT NOT a", '"a"'],
   ["(a AND b) OR c", '"a" OR "c" "b" OR "c"'],
-  ["(a NOT c) OR (b NOT c)", '"a" OR "b" -"c"'],
+  ["(a NOT c) OR (b NOT c)", '"a" OR "b" -"=c"'],
   ["title:(a OR “b c”)", 'title:"a" OR title:"=b c"'],
   ["a site:(https://a.org/ OR b.org)", '"a" site:a.org site:b.org'],
   ["a AND (site:a.org OR site:b.org) site:a.org", '"a" site:a.org'],
@@ -22,7 +22,9 @@ test.each([
   ["(f(x) OR (re)build) AND :) b", '"f(x)" OR "(re)build" "b"'],
   ["(url:a.org/b_(c) OR url:a.org/d)", "url:a.org/b_(c) url:a.org/d"],
   // Without AND, NOT or brackets that group, pages that lack a word may still follow.
-  ["a b OR c -d", "a b OR c -d"],
+  ["a b OR c -d -ef*", 'a b OR c -"=d" -ef*'],
+  ["-v", "-v"],
+  ["a year:2015 year:2014", "a year:2014-2015"],
   ["a site:a.org OR site:b.org b", "a site:a.org site:b.org b"],
   ["a year:2015 OR year:2014", "a year:2014-2015"],
   ["a year:2010-2014 OR year:2011 OR year:2015", "a year:2010-2015"],
@@ -39,14 +41,15 @@ test.each([
 });
 
 test.each([
-  ["a NOT (b AND c)", '"a"', '-"b" -"c" OR'],
-  ["a OR (b NOT c) lang:en", 'lang:en "a" OR "b"', '"a" "b" -"c" AND OR'],
+  ["a NOT (b AND c)", '"a"', '-"=b" -"=c" OR'],
+  ["a OR (b NOT c) lang:en", 'lang:en "a" OR "b"', '"a" "b" -"=c" AND OR'],
   ["a OR site:a.org", "*", '"a" site:a.org OR'],
   ["tag:a AND tag:b", "tag:a", "tag:b"],
+  ["a year:2014 b year:2016", "a year:2014-2016 b", "-year:2015-2015"],
   ["a b year:2016 OR year:2014", "a b year:2014-2016", "-year:2015-2015"],
   ["year:2010-2013 OR year:2011 OR year:2016 OR year:2020", "year:2010-2020", "-year:2014-2015 -year:2017-2019 AND"],
   ["a NOT (year:2014 OR year:2016)", '"a"', "-year:2014 -year:2016 AND"],
-  ["a NOT (b AND c) -year:2014", '"a"', '-"b" -"c" OR -year:2014 AND'],
+  ["a NOT (b AND c) -year:2014", '"a"', '-"=b" -"=c" OR -year:2014 AND'],
 ])("%s needs a condition", (typed, query, condition) => {
   expect(plainFormOf(typed)).toEqual({ query, condition: condition.split(" ") });
 });
@@ -91,6 +94,7 @@ test("only filters that every hit passes can be removed, and the rest keeps its 
     text: "a AND type:pdf AND (b OR site:b.org) year:2014",
     isAmbiguous: false,
     unusedWildcards: [],
+    unusedSyntax: [],
     filters: [
       { label: "year:2014", rest: "a AND type:pdf AND (b OR site:b.org)" },
       { label: "type:pdf", rest: "a AND (b OR site:b.org) year:2014" },
@@ -110,4 +114,23 @@ test.each([
   ['educat* Städt* 東京* title:fern** why? index.php?id=1 url:a.org/?b "select * from" count(*)', []],
 ])("in %s, these are not read as wildcards: %j", (typed, words) => {
   expect(understoodQuery(typed).unusedWildcards).toEqual(words);
+});
+
+test.each([
+  ['"miners strike"~10 roam~ coal^2 +pit', ["~10", "roam~", "coal^2", "+pit"]],
+  ["miners NEAR strike NEAR/5 a && b || !c", ["NEAR", "NEAR/5", "&&", "||", "!c"]],
+  [
+    '"C++" C# title:AT&T 50% author:smith [a TO b] /mb.t/',
+    ["C++", "C#", "AT&T", "50%", "author:smith", "[a", "b]", "/mb.t/"],
+  ],
+  ['near "NEAR" Smith & Sons e-mail it\'s 12:30 note: https://a.org/?b=c&d url:a.org/%20 (a OR b)', []],
+])("in %s, these are not searched as typed: %j", (typed, words) => {
+  expect(understoodQuery(typed).unusedSyntax).toEqual(words);
+});
+
+test.each([
+  ["https://www.Town.example/Choir/", "example,town)/choir", ["example,town)/choir/", "example,town)/choir?"]],
+  ["town.example:8080/choir*", "example,town:8080)/choir", ["example,town:8080)/choir"]],
+])("site:%s keeps its path", (site, key, prefixes) => {
+  expect(parseQuery(`a site:${site}`).filters).toMatchObject([{ field: "host", below: { key, prefixes } }]);
 });

@@ -32,7 +32,10 @@ export const AS_WRITTEN = "=";
 /** @throws {SearchError} `BAD_QUERY` with what to change */
 export function plainFormOf(typed: string): PlainForm {
   const { required: all, isBoolean } = readQuery(typed);
-  const { required, gaps } = withOnePeriod(all.map((one) => fold<Part, Expression<Part>>(one, markedIfQuoted, joined)));
+  // Exclusions alone are searched for as words.
+  const excludes = all.some((one) => leavesOf(one).some(({ negated }) => !negated));
+  const marked = (part: Part): Part => (part.isQuoted || (excludes && part.negated) ? asWritten(part) : part);
+  const { required, gaps } = withOnePeriod(all.map((one) => fold<Part, Expression<Part>>(one, marked, joined)));
   const form = isBoolean ? exactFormOf(required) : { query: plainText(required) };
   if (gaps.length === 0) return form;
   if (required.every((one) => "negated" in one && one.negated)) throw onlyExclusions();
@@ -63,8 +66,10 @@ export function plainText(required: Requirements): string {
   return texts.join(" ");
 }
 
-function markedIfQuoted(part: Part): Part {
-  return kindOf(part) === "words" && part.isQuoted ? { ...part, value: `${AS_WRITTEN}${part.value}` } : part;
+/** An excluded word must not remove the pages that only have another word with its stem. A prefix has no stem. */
+function asWritten(part: Part): Part {
+  if (kindOf(part) !== "words" || (!part.isQuoted && part.value.endsWith("*"))) return part;
+  return { ...part, value: `${AS_WRITTEN}${part.value}`, isQuoted: true };
 }
 
 /** In the plain syntax, a quoted word finds the same pages, and is never left out when few pages match. */

@@ -240,6 +240,6 @@ class Sequence {
     const kind = (isBare && kindOfAlternatives(item)) || "words";
     const alternatives = this.#filters.get(kind) ?? [];
     if (alternatives.push(item) === 1) this.#items.push(alternatives);
-    if (kind !== "words" && kind !== "year") this.#filters.set(kind, alternatives);
+    if (kind !== "words") this.#filters.set(kind, alternatives);
   }
 }

@@ -1,5 +1,7 @@
 /** Writes a typed query as it was understood, for notes to the reader and for links that change its filters. Pure. */
+
 import type { Expression } from "../../archive/services/search-services.ts";
+import { type Token, tokensOf } from "../../protocol/query-tokens.ts";
 import { SearchError } from "../errors.ts";
 import { visitWords, withoutInvisible } from "../text/tokens.ts";
 import { fold, joined, leavesOf } from "./expression.ts";
@@ -21,6 +23,8 @@ export interface UnderstoodQuery {
   readonly isAmbiguous: boolean;
   /** Words with a `*` or `?` that looks like a wildcard, but is read as punctuation. */
   readonly unusedWildcards: readonly string[];
+  /** Symbols, and the syntax of other search engines, which are read as punctuation and as ordinary words. */
+  readonly unusedSyntax: readonly string[];
   /** The filters that a reader can remove, each with the query that remains. */
   readonly filters: readonly { readonly label: string; readonly rest: string }[];
 }
@@ -32,10 +36,12 @@ export function understoodQuery(typed: string): UnderstoodQuery {
   try {
     const query = readQuery(typed);
     const unusedWildcards = query.required.flatMap((one) => leavesOf(one)).flatMap(unusedWildcardsOf);
-    return { text: written(query), isAmbiguous: query.isAmbiguous, unusedWildcards, filters: filtersOf(query) };
+    const unusedSyntax = [...new Set(tokensOf(typed).flatMap(unusedSyntaxOf))];
+    const { isAmbiguous } = query;
+    return { text: written(query), isAmbiguous, unusedWildcards, unusedSyntax, filters: filtersOf(query) };
   } catch (error) {
     if (!(error instanceof SearchError)) throw error;
-    return { text: typed, isAmbiguous: false, unusedWildcards: [], filters: [] };
+    return { text: typed, isAmbiguous: false, unusedWildcards: [], unusedSyntax: [], filters: [] };
   }
 }
 
@@ -53,6 +59,19 @@ function unusedWildcardsOf(part: Part): readonly string[] {
     isWord ||= word === prefix;
   });
   return isWord ? [] : [value];
+}
+
+const SYMBOL = /[\p{S}#&%[\]{}\\]/u;
+/** `NEAR/5`, a field that does not exist, `!word`, and `/expression/`. */
+const OTHER_SYNTAX = /^(?:(?:NEAR|ADJ|AROUND|WITHIN)(?![\p{L}])|W\/\d|\p{L}[\p{L}_]+:[^/]|!.|\/.+\/$)/u;
+const ADDRESS = /:\/\/|\?.+=/;
+
+function unusedSyntaxOf(token: Token): readonly string[] {
+  if (token.kind !== "part" || kindOf(token) !== "words") return [];
+  return token.values
+    .flatMap((value) => value.split(/\s+/))
+    .filter((word) => word !== "&" && !ADDRESS.test(word))
+    .filter((word) => SYMBOL.test(word) || (!token.isQuoted && OTHER_SYNTAX.test(word)));
 }
 
 function filtersOf(query: TypedQuery): UnderstoodQuery["filters"] {

@@ -13,7 +13,7 @@ interface OnePeriod {
   readonly gaps: readonly Part[];
 }
 
-/** The plain syntax has one period, and the last one counts. Alternative years become the period that spans them. */
+/** The plain syntax has one period. Alternative years become the period that spans them. */
 export function withOnePeriod(all: readonly Expression<Part>[]): OnePeriod {
   const excluded = all.filter(isAboutYears).flatMap((one) => leavesOf(one).filter(({ negated }) => negated));
   const parts = all.filter((one) => !excluded.some((part) => part === one));

@@ -16,7 +16,7 @@ export interface Capture {
 
 export type Query =
   | { readonly is: "word" | "quoted" | "prefix"; readonly text: string; readonly inTitle?: boolean }
-  | { readonly is: "host" | "url" | "lang" | "type"; readonly text: string }
+  | { readonly is: "host" | "site" | "url" | "lang" | "type"; readonly text: string }
   | { readonly is: "years"; readonly from: number; readonly to: number }
   | { readonly is: "all" | "any"; readonly of: readonly Query[] }
   | { readonly is: "not"; readonly of: Query };
@@ -95,15 +95,15 @@ function wordsTest({ is, text, inTitle }: Extract<Query, { is: "word" | "quoted"
 }
 
 /** The words of the query are prepared once, not for each capture. */
-function testOf(query: Query): Test {
+function testOf(query: Query, isExcluded = false): Test {
   switch (query.is) {
     case "all":
     case "any": {
-      const parts = query.of.map(testOf);
+      const parts = query.of.map((part) => testOf(part, isExcluded));
       return (capture) => parts[query.is === "all" ? "every" : "some"]((part) => part(capture));
     }
     case "not": {
-      const part = testOf(query.of);
+      const part = testOf(query.of, !isExcluded);
       return (capture) => !part(capture);
     }
     case "years":
@@ -111,6 +111,10 @@ function testOf(query: Query): Test {
         Number(timestamp.slice(0, 4)) >= query.from && Number(timestamp.slice(0, 4)) <= query.to;
     case "host":
       return ({ host }) => `.${host}`.endsWith(`.${query.text}`);
+    case "site": {
+      const plain = (address: string) => address.replace(/^(\w+:\/\/)?(www\d*\.)?/, "").toLowerCase();
+      return ({ url }) => `${plain(url)}/`.startsWith(plain(query.text));
+    }
     case "url":
       return ({ url }) => url === query.text;
     case "lang":
@@ -118,6 +122,7 @@ function testOf(query: Query): Test {
     case "type":
       return ({ mime }) => [mime, ...mime.split("/")].includes(query.text);
     case "word":
+      return wordsTest(isExcluded ? { ...query, is: "quoted" } : query);
     case "quoted":
     case "prefix":
       return wordsTest(query);

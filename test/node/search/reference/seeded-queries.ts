@@ -26,6 +26,7 @@ export function typed(query: Query): string {
       return query.inTitle ? `title:${text}` : text;
     }
     case "host":
+    case "site":
     case "url":
     case "lang":
     case "type":
@@ -124,6 +125,7 @@ export class QueryMaker {
       { is: "lang", text: language ?? "en" },
       { is: "type", text: this.#pick([mime, ...mime.split("/")]) },
       { is: "url", text: url },
+      { is: "site", text: this.#pick([new URL(".", url).href, url.slice(0, -1)]) },
     ]);
   }
 

@@ -130,10 +130,11 @@ ${paging(page, response, language)}${downloads(page, response, language)}
 
 function reading({ understood }: SearchPage, language: Language): Html | undefined {
   const t = TEXTS[language];
-  const { text, isAmbiguous, unusedWildcards } = understood;
+  const { text, isAmbiguous, unusedWildcards, unusedSyntax } = understood;
   const notes = [
     ...(isAmbiguous ? [t.readAs(text)] : []),
     ...(unusedWildcards.length === 0 ? [] : [t.noWildcard(unusedWildcards.join(", "))]),
+    ...(unusedSyntax.length === 0 ? [] : [t.noSyntax(unusedSyntax.join(", "))]),
   ];
   return notes.length === 0 ? undefined : html`<p class="notice">${joined(notes, " ")}</p>`;
 }

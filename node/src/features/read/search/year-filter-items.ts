@@ -4,10 +4,10 @@ const PERIOD = /year:(\d{4})(?:(?:-|\.\.)(\d{4}))?/gi;
 /** Phrases are matched too, so that their words are skipped. Excluded years are not part of the filter. */
 const YEAR_FILTER = new RegExp(String.raw`"[^"]*"?|(?:^|\s)${PERIOD.source}(?: OR ${PERIOD.source})*(?=\s|$)`, "gi");
 
-/** The alternative periods, each inclusive. Only the last filter counts, as in the parser. */
+/** The alternative periods, each inclusive. */
 export function yearsIn(q: string): readonly { readonly from: string; readonly to: string }[] {
-  const [filter = ""] = [...q.matchAll(YEAR_FILTER)].findLast(([, year]) => year !== undefined) ?? [];
-  return Array.from(filter.matchAll(PERIOD), ([, from = "", to = from]) => ({ from, to }));
+  const filters = Array.from(q.matchAll(YEAR_FILTER), ([whole, year]) => (year === undefined ? "" : whole));
+  return Array.from(filters.join(" ").matchAll(PERIOD), ([, from = "", to = from]) => ({ from, to }));
 }
 
 export function withoutYears(q: string): string {

@@ -3707,6 +3707,7 @@ export interface Texts {
     readonly unindexed: (collections: string) => string;
     readonly unindexedUnlisted: string;
     readonly withoutFullText: (collections: string) => string;
+    readonly noSyntax: (words: string) => Html;
     readonly noWildcard: (words: string) => Html;
     readonly readAs: (query: string) => Html;
     readonly inexact: (archives: Part) => Html;
