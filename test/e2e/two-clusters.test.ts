@@ -219,7 +219,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
     const cut = async () =>
       (await routes()).flatMap(({ from, to, state }) => (state === "Cut" ? `${from[0]}${to?.[0]}` : [])).sort();
     await route(true);
-    const between = [...Array(9).fill("ns"), ...Array(9).fill("sn")];
+    const between = [...Array<string>(9).fill("ns"), ...Array<string>(9).fill("sn")];
     await timed("until the map has the cut", expect.poll(cut, { timeout: 60_000, interval: 2_000 }).toEqual(between));
     const partial = await search("theatre", "wordnewspaper OR wordtheatre");
     expect.soft(partial).toMatchObject({ totalIsLowerBound: true, hits: [{}, {}] });
@@ -254,7 +254,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
       await plugin(team, `withdraw-page archive ${hidden(team)} --collection ${COLLECTIONS[team]} --reason order`);
     await upload("county", later);
     await expect.poll(() => hashAt("city", "county-maps", later), POLL).toBe(later.sha256);
-    const ids = async () => (await mapped()).archives.map(({ nodeID }) => nodeID).sort();
+    const ids = async () => (await mapped()).archives.map(({ nodeID = "" }) => nodeID).sort();
     const before = await ids();
 
     await deleteSouth();
