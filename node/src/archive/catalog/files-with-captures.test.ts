@@ -7,6 +7,7 @@ import { isVisible } from "./access.ts";
 import { ATTACHMENTS, storeAttachments } from "./attachments.ts";
 import { filesWithCaptures } from "./files-with-captures.ts";
 import { catalogQueries } from "./queries.ts";
+import { RECORD_IDS, SETTLED } from "./record-ids.ts";
 import { MIGRATIONS } from "./schema.ts";
 import { extendTakedownIndex, TAKEDOWN_INDEX, takedownReads } from "./takedown-index.ts";
 
@@ -16,7 +17,7 @@ const TIME = 20_240_101_000_000;
 function catalogOf(captures: Readonly<Record<string, { readonly url: string; readonly form?: string }>>): DatabaseSync {
   const database = new DatabaseSync(":memory:");
   for (const step of MIGRATIONS) database.exec(step);
-  database.exec(ATTACHMENTS);
+  for (const addition of [ATTACHMENTS, RECORD_IDS, SETTLED]) database.exec(addition);
   database.exec(TAKEDOWN_INDEX);
   database.exec("INSERT INTO collections VALUES (1, 'web')");
   const file = database.prepare(

@@ -8,6 +8,7 @@ import type { ScanPosition } from "./calls.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { indexNotes } from "./notes.ts";
 import { catalogQueries } from "./queries.ts";
+import { RECORD_IDS, SETTLED } from "./record-ids.ts";
 import { MIGRATIONS } from "./schema.ts";
 import type { CaptureRange } from "./stored-capture.ts";
 
@@ -47,7 +48,7 @@ function catalogOf(rows: readonly Row[]): DatabaseSync {
   // In another collection: never part of a result.
   for (const urlkey of KEYS) insert.run(null, 2, urlkey, FIRST_TIME, 0);
   indexNotes(database);
-  database.exec(ATTACHMENTS);
+  for (const addition of [ATTACHMENTS, RECORD_IDS, SETTLED]) database.exec(addition);
   database.exec("UPDATE blobs SET attached = 0");
   return database;
 }

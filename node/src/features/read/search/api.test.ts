@@ -106,5 +106,5 @@ test("peers get the query in the plain syntax", async () => {
     return peer(message, signal);
   };
   await search(`q=${encodeURIComponent("“word” filetype:pdf site:https://example.org/a")}`, { recording });
-  expect(queries).toEqual(['"=word" type:pdf site:example.org']);
+  expect(queries).toEqual(['"=word" type:pdf site:example.org/a']);
 });
