@@ -44,8 +44,9 @@ const podOf = (version: string) => ({
 });
 
 test.each([
+  ["oldest", "v1.32.3"],
   ["released", "v1.34.3"],
-  ["compiled", "v1.35.4"],
+  ["compiled", "v1.38.0"],
 ])(
   "%s programs provide a cluster with DNS and volumes",
   async (programs, version) => {

@@ -1,18 +1,19 @@
 /**
- * The cluster's programs compiled from Go modules: all of Kubernetes, kind, kubectl and helm in one file (see kube/), or those three
- * tools alone. No dependencies.
+ * The cluster's programs compiled from Go modules: all of Kubernetes, kind and kubectl in one file (see kube/), or those two
+ * alone. Helm is a program of its own, because it lags behind the libraries of Kubernetes. No dependencies.
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { logged, output } from "../scripts/command.mjs";
 import { BIN } from "./cache-folder.mjs";
+import { compiledProgram } from "./go-programs.mjs";
 import { keyOf } from "./once.mjs";
 
 const SOURCE = fileURLToPath(new URL("./kube/", import.meta.url));
 const SOURCE_FILES = ["go.mod", "go.sum", "main.go", "cluster.go", "names.go"].map((name) => join(SOURCE, name));
 /** Of Kubernetes; stands in kube/go.mod too. */
-const VERSION = "v1.35.4";
+const VERSION = "v1.38.0";
 /** 7.5 minutes on two cores with empty Go caches. */
 const COLD_BUILD_MS = 450_000;
 /** The same with the tools alone. */
@@ -80,6 +81,6 @@ async function build(fileName, tags, names) {
   await output("mv", [fresh, join(BIN, fileName)]);
   for (const name of names) {
     rmSync(join(BIN, name), { force: true });
-    symlinkSync(fileName, join(BIN, name));
+    symlinkSync(name === "helm" ? await compiledProgram("helm") : fileName, join(BIN, name));
   }
 }

@@ -12,6 +12,7 @@ import { keyOf, once } from "./once.mjs";
 
 /** `module`: a folder beside this file. `versionFlag`: for programs that check their own version. */
 const PROGRAMS = {
+  helm: { module: "helm", main: "helm.sh/helm/v4/cmd/helm" },
   kstatus: { module: "kstatus" },
   "kustomize-controller": { module: "flux", main: "github.com/fluxcd/kustomize-controller" },
   "source-controller": { module: "flux", main: "github.com/fluxcd/source-controller" },

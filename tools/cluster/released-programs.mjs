@@ -11,7 +11,8 @@ import { canUnpackPackages, copyFromPackage } from "./debian-package.mjs";
 import { goProgram } from "./go-module.mjs";
 import { keyOf } from "./once.mjs";
 
-const KUBERNETES = "1.34.3";
+/** The oldest is the chart's `kubeVersion`. Newer versions than conda-forge's are compiled. */
+const KUBERNETES = process.env.ARCHIVE_KUBERNETES === "oldest" ? "1.32.3" : "1.34.3";
 /** kubectl may differ by one minor version from the image that this kind uses, which has Kubernetes 1.35. */
 const TOOL_PACKAGES = [`kubernetes-client=${KUBERNETES}`, "kubernetes-helm=4.2.0", "kubernetes-kind=0.31.0"];
 const CONDA_PACKAGES = [`kubernetes-server=${KUBERNETES}`, ...TOOL_PACKAGES, "coredns=1.8.4"];

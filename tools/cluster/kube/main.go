@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
-	helm "helm.sh/helm/v4/pkg/cmd"
 	"k8s.io/component-base/cli"
 	kubectl "k8s.io/kubectl/pkg/cmd"
 	kind "sigs.k8s.io/kind/cmd/kind/app"
@@ -25,13 +24,6 @@ type program func() error
 // programs holds the tools that people use; cluster.go adds what a cluster is made of. Built with the tag "tools" there
 // is nothing else in it: where kind can pull its node image, the rest would be built unnecessarily.
 var programs = map[string]program{
-	"helm": func() error {
-		root, err := helm.NewRootCmd(os.Stdout, os.Args[1:], helm.SetupLogging)
-		if err != nil {
-			return err
-		}
-		return root.Execute()
-	},
 	"kind": func() error {
 		kind.Main()
 		return nil
