@@ -224,7 +224,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
     const partial = await search("theatre", "wordnewspaper OR wordtheatre");
     expect.soft(partial).toMatchObject({ totalIsLowerBound: true, hits: [{}, {}] });
     const printed = await plugin("theatre", "search archive wordnewspaper 2>&1");
-    expect.soft(printed).toMatch(/at least 0\n(?:.*\n)*peer \w+: there is no connection to it now/);
+    expect.soft(printed).toMatch(/at least 0\n(?:.*\n)*peer \w+: (?:there is no connection|it has not responded)/);
     await route();
     await timed("until the routes are back", expect.poll(cut, POLL).toEqual([]));
     await expect.poll(() => found("theatre", "wordnewspaper"), POLL).toEqual(fileOf("newspaper").urls);

@@ -34,7 +34,7 @@ test("a peer that only others reach is reported as dead after half a minute, unt
   const members: Membership = new Membership(rotating, () => reported.push(members.reportedStateOf(A)));
   members.keepOnly(new Set([A]), 0);
   members.answered(A, 0);
-  for (const nowMs of [50_000, 55_000, 60_000]) members.unanswered(A, nowMs);
+  for (const nowMs of [50_000, 55_000, 59_000]) members.unanswered(A, nowMs);
   expect([members.reportedStateOf(A), members.urgent()]).toEqual(["alive", [A]]);
   members.answered(A, 65_000);
   for (const nowMs of [70_000, 75_000, 94_000]) members.unanswered(A, nowMs);

@@ -139,7 +139,7 @@ export class Membership {
     const member = this.#members.get(nodeId);
     if (member?.answeredMs === undefined || member.isCutOff) return;
     const { answeredMs, missedMs = nowMs } = member;
-    const isCutOff = nowMs - answeredMs >= GOSSIP_LIMITS.cutOffMs && nowMs - missedMs >= GOSSIP_LIMITS.cutOffMs / 2;
+    const isCutOff = nowMs - answeredMs >= GOSSIP_LIMITS.cutOffMs && nowMs - missedMs >= GOSSIP_LIMITS.cutOffMs / 3;
     this.#members.set(nodeId, { ...member, missedMs, isCutOff });
     if (!isCutOff) this.prioritise(nodeId);
     else if (member.state !== "dead") this.#changed({ nodeId, from: member.state, to: "dead" });

@@ -25,7 +25,7 @@ export const GOSSIP_LIMITS = {
   probeTimeoutMaxMs: 3_000,
   /** Timeout of a call that needs a handshake first: a connection and three round trips. */
   connectTimeoutMs: 10_000,
-  /** A peer that has not answered for this long, and has missed its probes for half of it, is reported as unreachable. */
+  /** A peer that has not answered for this long, and has missed its probes for a third of it, is reported as unreachable. */
   cutOffMs: 30_000,
   suspicionFactor: 6,
   /** With this many confirmations, a suspect is declared dead after the minimum timeout. */
