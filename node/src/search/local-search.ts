@@ -113,8 +113,8 @@ export function indexQueryOf(
   request: Pick<SearchRequest, "q" | "collections" | "from" | "to" | "sort" | "parsed">,
 ): IndexQuery {
   const parsed = request.parsed ?? parseQuery(request.q, request);
-  const keysOf = ({ field, value }: FacetFilter): readonly FacetFilter[] =>
-    field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, value) ?? []) : [{ field, value }];
+  const keysOf = (filter: FacetFilter): readonly FacetFilter[] =>
+    filter.field === "tag" ? taggedPages(deps.taggedKeys?.(request.collections, filter.value) ?? []) : [filter];
   const withKeys = (condition: Condition): Condition =>
     fold(
       condition,
