@@ -2,7 +2,7 @@
 import type { ArchiveServices } from "../archive/archive.ts";
 import { memberCopy } from "../archive/replica/journal-copies.ts";
 import { MissingFiles } from "../archive/replica/missing-files.ts";
-import { createPrimary } from "../archive/replica/primary.ts";
+import { createPrimary, type TextRemoval } from "../archive/replica/primary.ts";
 import { PrimaryRecovery, type ReplicaSource } from "../archive/replica/primary-recovery.ts";
 import { ReplicaProgress } from "../archive/replica/progress.ts";
 import { replicaUrls } from "../archive/replica/replica-urls.ts";
@@ -57,7 +57,7 @@ export function createPrimaryRecovery(parts: PrimaryRecoveryParts): PrimaryRecov
 /** Connections to the pods that may be read replicas of this primary. The caller closes them. */
 export function replicasOf(
   parts: Pick<PrimaryRecoveryParts, "loaded" | "identity" | "secrets" | "logger">,
-): ReplicaSource[] {
+): (ReplicaSource & TextRemoval)[] {
   const { loaded, identity, secrets, logger } = parts;
   const credentials = memberCredentials(identity);
   const { primary, objectStore } = loaded.config;

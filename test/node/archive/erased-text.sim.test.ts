@@ -110,7 +110,7 @@ test("the text leaves the object store, its index snapshot, and a replica that b
 });
 
 test.for(["is held", "was just withdrawn", "arrives again"])(
-  "an erasure is complete only once the text has left the primary and the snapshot, if its file %s",
+  "an erasure is complete only once the text has left the members and the snapshot, if its file %s",
   async (history) => {
     await using share = await tempDir("files");
     writeFileSync(join(share.path, "archive-folder.txt"), "");
@@ -120,7 +120,10 @@ test.for(["is held", "was just withdrawn", "arrives again"])(
     for (const file of [erased, kept]) await api.upload(file.bytes);
     await members.places[1]!.start();
     await world.pass("1m");
-    const places = () => [...storesIn(primary.place.dataDir), ...filesWithWord([share.path], WORD)];
+    const places = () => [
+      ...members.places.flatMap(({ dataDir }) => storesIn(dataDir)),
+      ...filesWithWord([share.path], WORD),
+    ];
     expect(places()).toEqual(expect.arrayContaining([...STORES, expect.stringMatching(/snapshots\/.*fulltext/)]));
 
     if (history === "was just withdrawn") await api.withdraw(erased.sha256);
@@ -135,18 +138,25 @@ test.for(["is held", "was just withdrawn", "arrives again"])(
   },
 );
 
-test("an erasure is complete only once a large index has no fragment of the text", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
-  await archive.upload("default", erased, kept);
-  await archive.restart(async () => {
-    using index = new DatabaseSync(join(archive.place.dataDir, "fulltext.db"));
-    index.exec(`PRAGMA secure_delete = OFF; CREATE TABLE ballast (value); CREATE TABLE moved (value);
-      INSERT INTO ballast VALUES (zeroblob(34e6));
-      INSERT INTO moved VALUES ('a row with ${WORD}'), ('another'); DELETE FROM moved WHERE rowid = 1`);
-  });
-  await untilErasure(archive, await erase(archive, url), "complete");
-  expect(storesIn(archive.place.dataDir)).toEqual([]);
+test("an erasure is complete only once no member's large index has a fragment of the text", async () => {
+  await using members = await archiveMembers(2);
+  const [primary, replica] = [members.places[0]!, members.places[1]!];
+  await using api = new NodeArchive(await members.startNewPrimary());
+  for (const file of [erased, kept]) await api.upload(file.bytes);
+  await replica.start();
+  await world.pass("30s");
+  for (const member of members.places) {
+    await member.kill();
+    {
+      using index = new DatabaseSync(join(member.dataDir, "fulltext.db"));
+      index.exec(`PRAGMA secure_delete = OFF; CREATE TABLE ballast (value); CREATE TABLE moved (value);
+        INSERT INTO ballast VALUES (zeroblob(34e6));
+        INSERT INTO moved VALUES ('a row with ${WORD}'), ('another'); DELETE FROM moved WHERE rowid = 1`);
+    }
+    await member.start();
+  }
+  await untilErasure({ place: primary }, await erase({ place: primary }, url), "complete");
+  expect(members.places.map(({ dataDir }) => storesIn(dataDir))).toEqual([[], []]);
 });
 
 test("searches are refused while the rewrite of the index holds up the takedown of a file", async () => {

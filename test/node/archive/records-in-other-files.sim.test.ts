@@ -277,6 +277,37 @@ test("a holder that never had the page's file hides them", async () => {
   await owner.api.upload(gzipEach([response(ANN, "ann"), ...referring("ann", SECRET)]), collection);
   await world.pass("2m");
   expect(await download(holder, chained)).toBe(401);
+  expect((await holder.api.get("/api/v1/status")).text).toContain("records-in-doubt");
+});
+
+test("a complete mirror shows those of other pages, until its owner has a file that it may not copy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.declare({ name: collection });
+  for (const file of [meta, gzipEach([response(`${BOB}/cv`, "cv")])]) await owner.api.upload(file, collection);
+  await holder.addMirror(collection, owner);
+  await holder.untilShown(collection, `${BOB}/cv`);
+  await owner.place.ask("withdraw-page", { collection, address: `${BOB}/cv`, reason: "asked" });
+  await world.pass("1m");
+  expect([await listed(holder), await download(holder, meta)]).toEqual([ALL, 200]);
+  expect((await holder.api.get("/api/v1/status")).text).not.toContain("records-in-doubt");
+
+  await owner.api.upload(gzipEach([response(`${BOB}/cv`, "ann")]), collection);
+  await world.pass("1m");
+  expect([(await listed(holder)).slice(0, 2), await download(holder, meta)]).toEqual(["00", 401]);
+});
+
+test("an exclusion hides a conversion at another address, also at an incomplete mirror", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  await owner.declare({ name: collection });
+  await owner.api.upload(gzipEach(["ann", "bob"].flatMap((name) => referring(name, name).slice(2))), collection);
+  await holder.addMirror(collection, owner);
+  await untilListed(holder, "0101");
+  await owner.declare({ name: collection, exclude: [ANN] });
+  await owner.api.upload(pages, collection);
+  await world.pass("1m");
+  expect([await listed(owner), await listed(holder)]).toEqual(["0001", "0001"]);
 });
 
 test("they are hidden when the withdrawal is acknowledged, and the page's file is read once", async () => {

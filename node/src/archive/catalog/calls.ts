@@ -380,7 +380,7 @@ export type CatalogReads = JournalReads &
     readonly hasOrphans: RecordIdReads["hasOrphans"];
     readonly unidentified: RecordIdReads["unidentified"];
     readonly forgottenFiles: RecordIdReads["forgottenFiles"];
-    readonly hasOnlyConversions: RecordIdReads["hasOnlyConversions"];
+    readonly hasUnsettled: RecordIdReads["hasUnsettled"];
     readonly settlementOf: RecordIdReads["settlementOf"];
     readonly orphansIn: RecordIdReads["orphansIn"];
     readonly filesWithOrphans: RecordIdReads["filesWithOrphans"];

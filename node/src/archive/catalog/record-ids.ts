@@ -24,8 +24,9 @@ export const RECORD_IDS = `CREATE TABLE record_ids (collection TEXT NOT NULL, id
 
 /**
  * An orphan without a known page is in doubt, and hidden with any page, unless its collection is settled: all files with hidden
- * pages are read, so it belongs to none of them. A mirror may lack the page's file. There, only conversions are cleared, because
- * files of extracted text (WET) consist of them. They are the orphans without an `id`.
+ * pages are read, so it belongs to none of them. An incomplete mirror (`is_mirror`) may lack the page's file. There, only conversions
+ * are cleared, because files of extracted text (WET) consist of them, and the owner withdraws those of hidden pages one by one. They
+ * are the orphans without an `id`.
  */
 export const SETTLED = `CREATE TABLE settled_orphans (collection TEXT PRIMARY KEY, is_mirror INTEGER NOT NULL) WITHOUT ROWID;
   CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id);
@@ -36,7 +37,7 @@ const WITHOUT_PAGE =
 export const IN_DOUBT = `NOT EXISTS (SELECT 1 FROM settled_orphans s
   WHERE s.collection = o.collection AND (NOT s.is_mirror OR o.id IS NULL)) AND ${WITHOUT_PAGE}`;
 
-export type Settlement = "in-doubt" | "settled" | "settled-mirror";
+export type Settlement = "in-doubt" | "settled" | "only-conversions";
 
 function settleOrphans(database: DatabaseSync, collection: string, settlement: Settlement): void {
   prepared(database, "DELETE FROM settled_orphans WHERE collection = ?").run(collection);
@@ -140,7 +141,8 @@ export interface UnidentifiedFile {
 
 export interface RecordIdReads {
   readonly hasOrphans: (collection: string) => boolean;
-  readonly hasOnlyConversions: (collection: string) => boolean;
+  /** Whether an orphan without a known page is no conversion. */
+  readonly hasUnsettled: (collection: string) => boolean;
   readonly settlementOf: (collection: string) => Settlement;
   /** Those of the collection's present and former files whose ids are not stored, except if a longer version has their records. */
   readonly unidentified: (files: {
@@ -157,7 +159,8 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
-const ANY_WITH_ID = "SELECT 1 FROM orphans INDEXED BY orphans_with_id WHERE collection = ? AND id IS NOT NULL LIMIT 1";
+const ANY_WITH_ID = `SELECT 1 FROM orphans o INDEXED BY orphans_with_id WHERE collection = ? AND id IS NOT NULL
+  AND ${WITHOUT_PAGE} LIMIT 1`;
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
   GROUP BY hash HAVING max(blob) = 0`;
 const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT blob FROM orphans o WHERE collection = ?
@@ -167,11 +170,11 @@ export function recordIdReads(database: DatabaseSync): RecordIdReads {
   return {
     hasOrphans: (collection) =>
       prepared(database, "SELECT 1 FROM orphans WHERE collection = ? LIMIT 1").get(collection) !== undefined,
-    hasOnlyConversions: (collection) => prepared(database, ANY_WITH_ID).get(collection) === undefined,
+    hasUnsettled: (collection) => prepared(database, ANY_WITH_ID).get(collection) !== undefined,
     settlementOf: (collection) => {
       const row = prepared(database, "SELECT is_mirror FROM settled_orphans WHERE collection = ?").get(collection);
       if (row === undefined) return "in-doubt";
-      return row["is_mirror"] === 1 ? "settled-mirror" : "settled";
+      return row["is_mirror"] === 1 ? "only-conversions" : "settled";
     },
     unidentified: ({ collection, hashes }) =>
       prepared(database, UNIDENTIFIED)

@@ -23,7 +23,7 @@ import {
 import type { FileWithPages } from "./page-files.ts";
 import { TextWaits, type TextWaitsParts } from "./text-waits.ts";
 
-export interface PassParts extends StepParts, Pick<TextWaitsParts, "textGoneUpTo"> {
+export interface PassParts extends StepParts, Omit<TextWaitsParts, "services"> {
   readonly services: StepParts["services"] & TextWaitsParts["services"];
   /** Lists the archive files that are not in a collection yet, mainly those that crawls are still writing or have just closed. */
   readonly unstoredFiles: () => Promise<readonly { readonly path: string; readonly size: number }[]>;
@@ -111,8 +111,10 @@ export class ErasurePass {
     const finishing = finishingOf(active, findings);
     const volumes = finishing.length === 0 ? [] : ((await this.#parts.otherVolumes?.()) ?? []);
     if (volumes.length > 0) for (const one of finishing) note(findings, erasureKey(one), volumes);
-    for (const one of active.filter((erasure) => !findings.has(erasureKey(erasure))))
-      if (await this.#textWaits.isWaiting(one, signal)) note(findings, erasureKey(one), [{ kind: "text" }]);
+    for (const one of active.filter((erasure) => !findings.has(erasureKey(erasure)))) {
+      const left = await this.#textWaits.obstacles(one, signal);
+      if (left.length > 0) note(findings, erasureKey(one), left);
+    }
   }
 
   async #work(active: readonly Erasure[], signal: AbortSignal): Promise<Findings> {

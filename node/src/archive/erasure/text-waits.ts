@@ -1,27 +1,29 @@
 /**
- * The last wait of an erasure. The text of a withdrawn file stays for a while in the files of the databases, and in the index
- * snapshot. Any such file may have had the page, so an erasure waits for all that were withdrawn when its other work ended.
+ * The last wait of an erasure. The text of a withdrawn file stays for a while in the files of each member's databases, and in the
+ * index snapshot. Any such file may have had the page, so an erasure waits for all that were withdrawn when its other work ended.
  */
 
-import type { OffloadService } from "../services/offload-service.ts";
-import type { SiteListService } from "../services/site-list.ts";
-import type { WithdrawalService } from "../services/withdrawal-service.ts";
+import type { ErasureObstacle } from "../../model/takedowns/page-erasure.ts";
 import { type Erasure, erasureKey } from "./erasure-store.ts";
+import { removeText, type TextServices } from "./text-removal.ts";
 
 export interface TextWaitsParts {
-  readonly services: {
-    readonly offloads: Pick<OffloadService, "lastSequence" | "withdrawnAfter">;
-    readonly withdrawals: Pick<WithdrawalService, "textIndex">;
-    readonly siteList: Pick<SiteListService, "rewrite">;
-  };
-  /** The text of the files that were withdrawn up to this sequence has left the volume and the object store. */
-  readonly textGoneUpTo: () => number;
+  readonly services: TextServices;
+  /** The text of the files that were withdrawn up to this sequence has left the object store. */
+  readonly snapshotsCleanUpTo: () => number;
+  /** Asks the read replicas to remove the text of the files that this much of the journal withdraws. @returns what is left */
+  readonly textAtReplicas: (journalBytes: number, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
+}
+
+interface Awaited {
+  readonly sequence: number;
+  readonly journalBytes: number;
 }
 
 export class TextWaits {
   readonly #parts: TextWaitsParts;
-  /** By `erasureKey`: the sequence for which an erasure waits, or `undefined` until its other work has ended. */
-  readonly #awaited = new Map<string, number | undefined>();
+  /** By `erasureKey`: the point for which an erasure waits, or `undefined` until its other work has ended. */
+  readonly #awaited = new Map<string, Awaited | undefined>();
 
   constructor(parts: TextWaitsParts) {
     this.#parts = parts;
@@ -33,25 +35,18 @@ export class TextWaits {
   }
 
   /** Ask only when nothing else is left. Later withdrawals do not prolong the wait. */
-  async isWaiting(erasure: Erasure, signal: AbortSignal): Promise<boolean> {
+  async obstacles(erasure: Erasure, signal: AbortSignal): Promise<readonly ErasureObstacle[]> {
+    const { services, snapshotsCleanUpTo, textAtReplicas } = this.#parts;
     const key = erasureKey(erasure);
-    if (erasure.completedAt !== undefined && !this.#awaited.has(key)) return false;
-    const awaited = this.#awaited.get(key) ?? (await this.#parts.services.offloads.lastSequence(signal));
-    const isWaiting = !(await this.#isTextGone(awaited, signal));
-    if (isWaiting) this.#awaited.set(key, awaited);
-    else this.#awaited.delete(key);
-    return isWaiting;
-  }
-
-  async #isTextGone(awaited: number, signal: AbortSignal): Promise<boolean> {
-    const { offloads, siteList, withdrawals } = this.#parts.services;
-    const firstAfter = async (done: number): Promise<number> =>
-      (await offloads.withdrawnAfter(done, 1, signal))[0]?.sequence ?? Number.POSITIVE_INFINITY;
-    if ((await firstAfter(this.#parts.textGoneUpTo())) <= awaited) return false;
-    // One after the other, because each needs free space.
-    if (!(await siteList.rewrite(signal))) return false;
-    const unwritten = await firstAfter(withdrawals.textIndex.rewrittenUpTo());
-    if (unwritten <= awaited) withdrawals.textIndex.rewrite(unwritten);
-    return unwritten > awaited;
+    if (erasure.completedAt !== undefined && !this.#awaited.has(key)) return [];
+    const awaited = this.#awaited.get(key) ?? {
+      sequence: await services.offloads.lastSequence(signal),
+      journalBytes: (await services.journal.place(signal)).bytes,
+    };
+    this.#awaited.set(key, awaited);
+    if (!(await removeText(services, awaited.sequence, signal, snapshotsCleanUpTo()))) return [{ kind: "text" }];
+    const left = await textAtReplicas(awaited.journalBytes, signal);
+    if (left.length === 0) this.#awaited.delete(key);
+    return left;
   }
 }

@@ -64,10 +64,15 @@ export interface DeletionSource {
   mayBeDeleting(hash: string, signal: AbortSignal): Promise<boolean>;
 }
 
+export interface TextRemoval {
+  /** See `MEMBER_PATHS.text`. @returns whether the text is gone @throws {PeerError} */
+  removeText(journalBytes: number, signal: AbortSignal): Promise<boolean>;
+}
+
 export function createPrimary(
   connection: Pick<MemberConnection, "request">,
   credentials: MemberCredentials,
-): Primary & SnapshotSource & PlaceSource & DeletionSource {
+): Primary & SnapshotSource & PlaceSource & DeletionSource & TextRemoval {
   const ask = async (path: string, signal: AbortSignal, method = "GET"): Promise<MemberResponse> => {
     return connection.request({ method, path, headers: await credentials() }, signal);
   };
@@ -113,6 +118,11 @@ export function createPrimary(
       if (status === 200) return ((await json(body)) as { mayArrive: boolean }).mayArrive;
       await body.dump();
       throw refusal(status, "its running deletions");
+    },
+    removeText: async (journalBytes, signal) => {
+      const { status, body } = await ask(`${MEMBER_PATHS.text}?bytes=${journalBytes}`, signal, "DELETE");
+      await body.dump();
+      return status === 204;
     },
     snapshot: async (unusable, signal) => {
       const query = unusable === undefined ? "" : `?unusable=${encodeURIComponent(unusable)}`;

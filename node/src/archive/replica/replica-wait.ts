@@ -56,7 +56,7 @@ export class ReplicaWait {
   }
 
   get unheard(): readonly string[] {
-    return this.#expected().filter((replica) => !this.hasHeard(replica));
+    return this.expected.filter((replica) => !this.hasHeard(replica));
   }
 
   /**
@@ -66,12 +66,12 @@ export class ReplicaWait {
    * @returns the replicas that may lack one
    */
   async lacking(): Promise<readonly string[]> {
-    if (this.#expected().length === 0) return [];
+    if (this.expected.length === 0) return [];
     const deadline = AbortSignal.timeout(REPLICA_WAIT_MS);
     const needed = await this.#neededBytes(deadline).catch(() => undefined);
-    if (needed === undefined) return this.#expected();
+    if (needed === undefined) return this.expected;
     for (;;) {
-      const lacking = this.#expected().filter((replica) => !this.#has(replica, needed));
+      const lacking = this.expected.filter((replica) => !this.#has(replica, needed));
       const awaited = lacking.filter((replica) => !this.#isOverdue(replica));
       if (awaited.length === 0 || deadline.aborted) {
         for (const replica of awaited) this.#missed.set(replica, needed);
@@ -81,7 +81,7 @@ export class ReplicaWait {
     }
   }
 
-  #expected(): readonly string[] {
+  get expected(): readonly string[] {
     return expectedReplicas(this.#parts.facts(), [...this.#confirmed.keys()]);
   }
 
@@ -98,7 +98,7 @@ export class ReplicaWait {
   async #neededBytes(signal: AbortSignal): Promise<number> {
     const { journal, journalFile } = this.#parts;
     const { bytes: end } = await journal.place(signal);
-    const common = Math.min(end, ...this.#expected().map((replica) => this.#confirmed.get(replica) ?? end));
+    const common = Math.min(end, ...this.expected.map((replica) => this.#confirmed.get(replica) ?? end));
     if (end - common > MAX_READ_BYTES) return end;
     for (const cursor = new JournalCursor(journalFile, common); cursor.bytes < end;) {
       const page = await journal.page(cursor.position, signal);

@@ -16,6 +16,7 @@ import { isVisible, scopeOf } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import { ERASED_IDS, type RecordId, type RecordIdReads, type Settlement } from "../catalog/record-ids.ts";
+import type { LacksFiles } from "../collections/partial-mirrors.ts";
 import type { EditService } from "../edits/edits.ts";
 import { type Erasure, fileKey, type Rewrite } from "../erasure/erasure-store.ts";
 import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
@@ -30,6 +31,8 @@ interface RecordIdParts {
   readonly edits: Pick<EditService, "get" | "write">;
   readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn">;
   readonly collections: () => readonly CollectionConfig[];
+  readonly lacksFiles: LacksFiles;
+  readonly report: (causes: readonly string[]) => void;
   readonly fileEvents: Pick<FileEvents, "next" | "notify">;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -55,7 +58,8 @@ export class RecordIds extends BackgroundTask {
   readonly #retryAtMs = new Map<string, number>();
   /** The running reads, by `fileKey`, so that callers who need the same file share one. */
   readonly #reading = new Map<string, Promise<boolean>>();
-
+  /** The mirrors that hide orphans, because they may lack the file of their page. */
+  readonly #incomplete = new Set<string>();
   /** The last call of `learn`, by collection. */
   readonly #lastTurns = new Map<string, symbol>();
 
@@ -69,44 +73,51 @@ export class RecordIds extends BackgroundTask {
   }
 
   protected async run(signal: AbortSignal): Promise<void> {
-    const { collections, fileEvents, logger } = this.#parts;
-    await this.doubtAll(signal);
+    const { collections, fileEvents, logger, report } = this.#parts;
+    await this.doubtAll();
     while (!signal.aborted) {
       const changed = fileEvents.next;
-      let isDone = true;
+      const [unreadable, incomplete]: [string[], string[]] = [[], []];
       for (const { name: collection } of collections()) {
         const isLearned = await this.learn(collection, signal).catch((err: unknown) => {
           if (!signal.aborted)
             logger.warn({ err, collection }, "cannot find the records of withdrawn pages; will retry");
           return false;
         });
-        isDone &&= isLearned;
+        if (!isLearned) unreadable.push(`${collection}: a file with a hidden page cannot be read`);
+        if (this.#incomplete.has(collection)) incomplete.push(`${collection}: the mirror lacks files of its owner`);
       }
-      const next = isDone ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
+      report([...unreadable, ...incomplete]);
+      const next =
+        unreadable.length === 0 ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
       await untilAborted(next, signal)
         .then(() => background.pause(PAUSE_MS, { signal, ref: false }))
         .catch(() => undefined);
     }
   }
 
-  /** Call it when rules have changed. It reads no file, so that no collection waits for the reads of another. */
-  async doubtAll(signal = this.lifetime): Promise<void> {
-    const { collections, fileEvents } = this.#parts;
-    await Promise.allSettled(collections().map(({ name }) => this.#doubt(name, signal)));
-    fileEvents.notify();
+  /** Call it when rules or a mirror's record have changed. It reads no file, so that no collection waits for the reads of another. */
+  async doubtAll(names: readonly string[] = this.#parts.collections().map(({ name }) => name)): Promise<void> {
+    // The next pass repeats what fails, and reports it.
+    await Promise.allSettled(names.map((name) => this.#doubt(name, this.lifetime)));
+    this.#parts.fileEvents.notify();
   }
 
   /** Attaches the collection's orphans to its hidden pages, and hides the others until then. @returns false if a file could not be read */
   async learn(collection: string, signal: AbortSignal): Promise<boolean> {
-    const { turn, unread } = (await this.#doubt(collection, signal)) ?? {};
-    if (unread === undefined) return true;
+    const doubt = await this.#doubt(collection, signal);
+    const { index } = this.#parts;
+    if (doubt === undefined) this.#incomplete.delete(collection);
+    if (doubt === undefined) return true;
+    const { turn, unread, settlement } = doubt;
     let isDone = true;
     for (const { hash, size } of unread)
       if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
-    const isMirror = this.#parts.collections().some(({ name, mirror }) => name === collection && mirror !== undefined);
     // A later call may know of further pages.
-    if (isDone && this.#lastTurns.get(collection) === turn)
-      await this.#settle(collection, isMirror ? "settled-mirror" : "settled", signal);
+    if (isDone && this.#lastTurns.get(collection) === turn) await this.#settle(collection, settlement, signal);
+    if (settlement !== "settled" && (await index.read("hasUnsettled", collection, signal)))
+      this.#incomplete.add(collection);
+    else this.#incomplete.delete(collection);
     return isDone;
   }
 
@@ -120,14 +131,22 @@ export class RecordIds extends BackgroundTask {
     if (!(await index.read("hasOrphans", collection, signal))) return undefined;
     const turn = Symbol();
     this.#lastTurns.set(collection, turn);
-    // A rule can cover nearly all files. They are not read for conversions, which have an address that rules apply to.
-    const rules = (await index.read("hasOnlyConversions", collection, signal)) ? [] : hidings;
-    const ranges = [...rules, ...(withdrawn ? [withdrawn] : [])].flatMap((hiding) => hiding.ranges());
+    const ranges = [...hidings, ...(withdrawn ? [withdrawn] : [])].flatMap((hiding) => hiding.ranges());
     const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
     const files = await index.read("unidentified", { collection, hashes }, signal);
     const unread = files.flatMap(({ hash, size }) => (size === undefined ? [] : { hash, size }));
+    const isWhole =
+      config?.mirror === undefined || (unread.length === files.length && (await this.#hasHadAll(collection, signal)));
+    const settlement: Settlement = isWhole ? "settled" : "only-conversions";
     if (unread.length > 0) await this.#settle(collection, "in-doubt", signal);
-    return { turn, unread };
+    else if (!isWhole) await this.#settle(collection, settlement, signal);
+    return { turn, unread, settlement };
+  }
+
+  /** Whether a mirror has or had each file that its owner has signed. */
+  async #hasHadAll(collection: string, signal: AbortSignal): Promise<boolean> {
+    const { index, lacksFiles } = this.#parts;
+    return !(await lacksFiles(collection)) && (await index.read("forgottenFiles", collection, signal)).length === 0;
   }
 
   async #settle(collection: string, settlement: Settlement, signal: AbortSignal): Promise<void> {

@@ -113,6 +113,11 @@ export const PROBLEM_KINDS = {
     "a withdrawal has an invalid date",
     "It hides at least its whole year. Withdraw the page with the right dates, then undo the old withdrawal.",
   ),
+  "records-in-doubt": warning(
+    "collections",
+    "records that name their page only by an id are hidden, because they may belong to a hidden page",
+    "Repair or withdraw an unreadable file. A mirror needs all files, which it may get only as a custodian.",
+  ),
   "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
 
   "opensearch-failing": error("search", "OpenSearch cannot be used", "Check its servers and credentials."),

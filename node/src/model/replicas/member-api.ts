@@ -25,6 +25,11 @@ export const MEMBER_PATHS = {
   snapshot: "/api/v1/members/snapshot",
   /** GET `/HASH`: whether a deletion of the file's object in the bucket `mayArrive`. 404: the member cannot tell, so one may. */
   deletions: "/api/v1/members/deletions",
+  /**
+   * DELETE `?bytes=N` at a read replica: rewrites its databases without the text of the files that this much of the journal
+   * withdraws. 202: repeat the request. 204: it is done.
+   */
+  text: "/api/v1/members/text",
   /** POST `{name, params}` of a command of the control socket: 200 with a {@link CommandResponse}. */
   commands: "/api/v1/members/commands",
   /**

@@ -51,6 +51,7 @@ import { returnedTrialRoutes } from "../../features/operate/replicas/returned-tr
 import { returnedWithdrawalRoutes } from "../../features/operate/replicas/returned-withdrawals-api.ts";
 import { secretRoutes } from "../../features/operate/replicas/secrets-api.ts";
 import { type SnapshotRoutesOptions, snapshotRoutes } from "../../features/operate/replicas/snapshots-api.ts";
+import { textRoutes } from "../../features/operate/replicas/text-api.ts";
 import type { PrimaryServices, ReturningMembers } from "../../features/primary-services.ts";
 import { addRobotTags } from "../../features/read/search-engines/routes.ts";
 import type { NodeServices } from "../../features/services.ts";
@@ -271,6 +272,7 @@ async function replicaRoutes(app: FastifyInstance, options: PublicAppOptions): P
   });
   if (options.peerReads !== undefined) {
     await app.register(readRoutes, { services, draining, ...options.peerReads });
+    await app.register(textRoutes, { services });
   }
   if (options.successor !== undefined) {
     await app.register(confirmationRoutes, { successor: options.successor });

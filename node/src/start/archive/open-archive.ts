@@ -18,6 +18,7 @@ import { polledSizes } from "../../archive/collections/collection-sizes.ts";
 import { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import { createCollectionMetrics } from "../../archive/collections/metrics.ts";
 import { MirrorStates } from "../../archive/collections/mirror-states.ts";
+import { createLacksFiles, type LacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { SiteHistories } from "../../archive/collections/site-histories.ts";
 import { TextPlan } from "../../archive/collections/text-plan.ts";
 import { undeclaredMessage, undeclaredOf } from "../../archive/collections/undeclared.ts";
@@ -237,7 +238,11 @@ export function openArchive(parts: ArchiveParts): Archive {
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
   const collections = () => collectionList.all();
   const erasureStore = new ErasureStore(edits);
-  const recordIds = new RecordIds({ index, parser, edits, withdrawnPages, collections, fileEvents, logger });
+  const recordIds = new RecordIds({
+    ...{ index, parser, edits, withdrawnPages, collections, fileEvents, logger },
+    lacksFiles: (collection) => lacksFiles(collection),
+    report: state.reporter("records-in-doubt"),
+  });
   const tasks = [
     unfinished,
     new BlockCounting(index, logger),
@@ -266,6 +271,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   state.check("collection-name-refused", collectionList.publicNames.notes);
   state.check("description-overridden", collectionList.descriptionNotes);
   const mirrorStates = new MirrorStates(settings, edits);
+  const lacksFiles: LacksFiles = createLacksFiles({ index, mirrorStates });
   const isOpen = () => state.phase === "Serving" || state.phase === "Degraded";
   createCollectionMetrics(
     parts.registry,
@@ -349,6 +355,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     await reportUndeclared(signal);
     settings.onChange("collections", () => void reportUndeclared().catch(() => undefined));
     settings.onChange("collections", () => void recordIds.doubtAll());
+    mirrorStates.onChange((names) => void recordIds.doubtAll(names));
     await fullText.start(signal);
     volume.start();
     watch.start();
@@ -392,6 +399,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       withdrawnPages,
       erasureStore,
       recordIds,
+      lacksFiles,
       withdrawalCounts,
       settings,
       peerMarks: new PeerMarks(edits),

@@ -13,7 +13,7 @@ import { createTotals } from "../../archive/collections/collection-totals.ts";
 import type { HiddenCollections } from "../../archive/collections/hidden-collections.ts";
 import type { MirrorStates } from "../../archive/collections/mirror-states.ts";
 import { nameCheck } from "../../archive/collections/new-collection.ts";
-import { createLacksFiles } from "../../archive/collections/partial-mirrors.ts";
+import type { LacksFiles } from "../../archive/collections/partial-mirrors.ts";
 import { SiteRecords } from "../../archive/collections/site-records.ts";
 import { PolicyCopies } from "../../archive/copies/policy-copies.ts";
 import type { Edits } from "../../archive/edits/edits.ts";
@@ -107,6 +107,7 @@ export interface Engines extends FileEngines {
   readonly withdrawnPages: WithdrawnPages;
   readonly erasureStore: ErasureStore;
   readonly recordIds: RecordIds;
+  readonly lacksFiles: LacksFiles;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;
   readonly peerMarks: PeerMarks;
@@ -132,7 +133,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
   const stored = storedFiles(engines);
   const blobs = blobQueries(engines);
   const ofCaptures = captureServices(engines, scopeOf);
-  const lacksFiles = createLacksFiles(engines);
+  const { lacksFiles } = engines;
   const beginsWith = createPrefixCheck(engines);
   const write = <T>(change: () => Promise<T>): Promise<T> => guardWrite(engines, change);
   const history = new FileHistory({ ...engines, write });

@@ -12,9 +12,10 @@ import type { WithCopies } from "./copies.ts";
 
 export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["isNeededByCrawler"]): Erasures {
   const { services, changes, logger, buckets } = node;
-  const { lacking } = new CopyWaits({
+  const { lacking, textAtReplicas } = new CopyWaits({
     services,
     replicas: () => replicasOf(node),
+    expectedReplicas: () => node.replicaWait?.expected ?? [],
     backups: buckets.backupsOnDemand,
     backupSource: buckets.backupSource,
     holders: node.publishing.holders,
@@ -22,12 +23,12 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
     isDivided: (collection) => node.records.own(collection)?.placement?.divided === true,
   });
   return new Erasures({
-    ...{ services, changes, logger, lacking, isNeededByCrawler },
+    ...{ services, changes, logger, lacking, textAtReplicas, isNeededByCrawler },
     intake: node.owned.intake,
     withdraw: node.sync.keeping.withdraw,
     isInObjectStore: buckets.isInObjectStore,
     leftInObjectStore: buckets.leftovers,
-    textGoneUpTo: () => Math.min(services.withdrawals.textScrubbedUpTo(), buckets.snapshotsCleanUpTo()),
+    snapshotsCleanUpTo: () => buckets.snapshotsCleanUpTo(),
     onUnknownFiles: (listener) => buckets.unknownFiles.onChange(listener),
     otherVolumes: async () => {
       const document = node.identity.federation.current;

@@ -2,8 +2,10 @@
  * The erasure of a page replaces a file, the original, by a copy without the page. This module tells which read replicas and
  * holders, and whether the backup, still lack that copy. One that cannot be asked counts as lacking it.
  */
+
 import type { ArchiveServices } from "../../../../archive/archive.ts";
 import type { CopyQuery } from "../../../../archive/erasure/file-steps.ts";
+import type { TextRemoval } from "../../../../archive/replica/primary.ts";
 import { isNameUnknown, type ReplicaSource } from "../../../../archive/replica/primary-recovery.ts";
 import type { BackupSource } from "../../../../archive/trash-and-expiry/backup-source.ts";
 import type { BackupsOnDemand } from "../../../../buckets/backup/backups.ts";
@@ -12,10 +14,14 @@ import type { Holders } from "../../../../federation/mirrors/owner/holders.ts";
 import type { ErasureObstacle } from "../../../../model/takedowns/page-erasure.ts";
 import { anySignal } from "../../../../platform/lifecycle/any-signal.ts";
 
+type Replica = ReplicaSource & TextRemoval;
+
 interface WaitParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "collectionList">;
   /** Opens connections to the possible read replicas of this archive. Some of the addresses may belong to no existing pod. */
-  readonly replicas: () => readonly ReplicaSource[];
+  readonly replicas: () => readonly Replica[];
+  /** The names of those that must exist. */
+  readonly expectedReplicas: () => readonly string[];
   /** Absent if no backup is configured. */
   readonly backups: Pick<BackupsOnDemand, "begin" | "progress"> | undefined;
   readonly backupSource: Pick<BackupSource, "find">;
@@ -58,8 +64,11 @@ export class CopyWaits {
     const lacking: ErasureObstacle[] = holders.map((subject) => ({ kind: "holder", subject }));
     if (!(await this.#isBackedUp(query, wait, signal))) lacking.push({ kind: "backup" });
     if (lacking.length > 0) return lacking;
-    return (await this.#lackingReplicas(query.copy.hash, signal)).map((subject) => ({ kind: "replica", subject }));
+    return this.#lackingReplicas((replica, within) => serves(replica, query.copy.hash, within), signal);
   };
+
+  readonly textAtReplicas = (journalBytes: number, signal: AbortSignal): Promise<readonly ErasureObstacle[]> =>
+    this.#lackingReplicas((replica, within) => replica.removeText(journalBytes, within), signal);
 
   async #isBackedUp({ copy, startsBackup }: CopyQuery, wait: Wait, signal: AbortSignal): Promise<boolean> {
     const { backups, backupSource } = this.#parts;
@@ -111,13 +120,19 @@ export class CopyWaits {
       .map(({ name }) => name);
   }
 
-  async #lackingReplicas(hash: string, signal: AbortSignal): Promise<readonly string[]> {
-    const lacking: string[] = [];
+  async #lackingReplicas(
+    isDone: (replica: Replica, signal: AbortSignal) => Promise<boolean>,
+    signal: AbortSignal,
+  ): Promise<readonly ErasureObstacle[]> {
+    const { replicas, expectedReplicas } = this.#parts;
+    const lacking: ErasureObstacle[] = [];
     await using opened = new AsyncDisposableStack();
-    for (const replica of this.#parts.replicas().map((one) => opened.adopt(one, one.close))) {
+    for (const replica of replicas().map((one) => opened.adopt(one, one.close))) {
       const within = anySignal([signal, AbortSignal.timeout(REPLICA_MS)]);
-      // A replica whose host name does not resolve has no pod, and is not waited for.
-      if (!(await serves(replica, hash, within).catch(isNameUnknown))) lacking.push(replica.url);
+      // A host name that does not resolve has no pod. The volume of an expected replica outlasts its pod.
+      const isExpected = expectedReplicas().some((name) => replica.url.startsWith(`https://${name}.`));
+      if (!(await isDone(replica, within).catch((error: unknown) => isNameUnknown(error) && !isExpected)))
+        lacking.push({ kind: "replica", subject: replica.url });
     }
     return lacking;
   }
