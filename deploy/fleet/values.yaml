@@ -5,10 +5,8 @@ archiveDefaults:
     limits: { memory: 2Gi }
   storage: { size: 10Gi }
   backup:
-    # A Secret with this name is in each namespace.
+    # A Secret with this name is in each namespace. Without a schedule, the first backup starts at once, and one follows each day.
     destinationRef: { name: archive-backups }
-    schedule: 30 2 * * *
-    timeZone: Europe/Berlin
     retention: { copies: 14 }
 
 upgrade:

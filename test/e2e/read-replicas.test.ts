@@ -3,11 +3,15 @@
  * are replaced. The tests build on each other, in order.
  */
 import { beforeAll, expect, test } from "vitest";
+import { dataFiles } from "../../node/src/platform/config/data-files.ts";
+import { inMachineNetwork } from "../../tools/cluster/kind.mjs";
 import { nodeClient } from "../testkit/clients/node-client.ts";
 import { NodeArchive } from "../testkit/clients/uploads.ts";
+import { kindName } from "../testkit/cluster/delivered-archives.ts";
 import { e2eCluster, kubectl, machineAddress, provideRestrictedNamespace } from "../testkit/cluster/e2e-cluster.ts";
 import { applyObjects } from "../testkit/cluster/peering-in-cluster.ts";
 import { type ClusterReader, readInCluster } from "../testkit/cluster/reader-in-cluster.ts";
+import { machineOf } from "../testkit/networks/network-namespace.ts";
 import { gzipEach, pageRecord, warcinfo } from "../testkit/samples/warc-builder.ts";
 import { waitUntil } from "../testkit/wait-until.ts";
 
@@ -54,6 +58,12 @@ const everyPodFinds = (word: string) =>
     SOON,
   );
 
+async function startReader(): Promise<ClusterReader> {
+  const url = `http://${NAME}-read.${NAMESPACE}.svc:8080/api/v1/search?q=lighthouses`;
+  const image = await field(`pod ${NAME}-0`, "{.spec.containers[0].image}");
+  return readInCluster(cluster, { namespace: NAMESPACE, image, url });
+}
+
 /** Reads continued, and all succeeded. */
 async function expectNoFailedRead(since: number): Promise<void> {
   await waitUntil("more reads", async () => (await reader.soFar()).answered > since, SOON);
@@ -97,10 +107,36 @@ test("the primary finds both replicas, and they answer requests at its port for 
   }
 });
 
+test.runIf(kindName(cluster))("a stale replica gets no readers until it has caught up", async () => {
+  const [primary, stale] = [`${NAME}-0`, `${NAME}-2`];
+  const addressOf = (pod: string) => field(`pod ${pod}`, "{.status.podIP}");
+  const machine = machineOf(await inMachineNetwork(kindName(cluster) ?? ""));
+  const rule = ["PREROUTING", "-t", "raw", "-s", await addressOf(stale), "-d", await addressOf(primary), "-j", "DROP"];
+  const inStalePod = (program: string) => inNamespace("exec", stale, "--", "node", "-e", program);
+  const serving = async () => {
+    const path = "{.items[*].endpoints[?(@.conditions.ready==true)].targetRef.name}";
+    return (await field(`endpointslices -l kubernetes.io/service-name=${NAME}-read`, path)).split(" ").sort();
+  };
+  const poll = { timeout: SOON.deadlineMs, interval: SOON.everyMs };
+  const { absence } = dataFiles("/var/lib/archive-node");
+  {
+    await using cut = new AsyncDisposableStack();
+    await machine.run(["iptables", "-A", ...rule]);
+    cut.defer(async () => void (await machine.run(["iptables", "-D", ...rule])));
+    // An absence that cannot be read counts as long.
+    await inStalePod(`fs.rmSync("${absence}"); fs.mkdirSync("${absence}"); process.kill(1)`);
+    await expect.poll(() => field(`archivenode ${NAME}`, "{.status}"), poll).toContain("replica-stale");
+    expect(await serving()).toEqual(PODS.slice(0, 2));
+    reader = await startReader();
+    await expectNoFailedRead(60);
+    await inStalePod(`fs.rmdirSync("${absence}")`);
+  }
+  await expect.poll(serving, poll).toEqual(PODS);
+  await expectNoFailedRead((await reader.soFar()).answered);
+});
+
 test("no read fails while the primary is gone, and it then accepts uploads again", async () => {
-  const url = `http://${NAME}-read.${NAMESPACE}.svc:8080/api/v1/search?q=lighthouses`;
-  const image = await field(`pod ${NAME}-0`, "{.spec.containers[0].image}");
-  reader = await readInCluster(cluster, { namespace: NAMESPACE, image, url });
+  reader ??= await startReader();
   await expectNoFailedRead(0);
   const before = await field(`pod ${NAME}-0`, "{.metadata.uid}");
   await inNamespace("delete", "pod", `${NAME}-0`);

@@ -248,7 +248,7 @@ describe.runIf(northKind !== "" && S3_PROGRAM !== undefined)("two clusters", { t
 
   test("a deleted cluster returns with all files and takedowns, from backups and from a mirror", async () => {
     const later = sampleFile({ name: "later", pages: 1 });
-    await follow("Make the first backups");
+    await follow("Back up before a rehearsal");
     const hidden = (team: Team) => fileOf(team).urls[1];
     for (const team of ["county", "newspaper"] as const)
       await plugin(team, `withdraw-page archive ${hidden(team)} --collection ${COLLECTIONS[team]} --reason order`);

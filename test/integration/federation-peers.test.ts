@@ -247,6 +247,7 @@ test("a local name wins over the announced one, and both ends get their names", 
   await poll(() => statusOf("city")).toMatchObject({ displayName: "Our city", advertised: { name: "Stadtarchiv" } });
   await poll(federation).toMatch(/"name":"Our city"/);
   await poll(federation).toMatch(/"displayName":"State library"/);
+  await world.ready("alpha");
 });
 
 test("a restart with all these peers present writes nothing", async () => {

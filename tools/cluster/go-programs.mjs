@@ -31,13 +31,16 @@ const GO_ENV = { GOTOOLCHAIN: "local", CGO_ENABLED: "0", GOFLAGS: "-buildvcs=fal
 /** Without optimisation and debug information: compiling takes far longer than the tests run. */
 const FAST_BUILD = ["-trimpath", "-gcflags=all=-N -l -dwarf=false"];
 
+/** @param {string} module */
+const folderOf = (module) => fileURLToPath(new URL(`./${module}/`, import.meta.url));
+
 /**
  * @param {keyof typeof PROGRAMS} name
  * @returns {Promise<string>} path of the program; all of them are in one folder
  */
 export async function compiledProgram(name) {
   const { module, main = ".", versionFlag = "" } = PROGRAMS[name];
-  const source = fileURLToPath(new URL(`./${module}/`, import.meta.url));
+  const source = folderOf(module);
   const inputs = ["go.mod", "go.sum", "main.go"].map((file) => join(source, file)).filter((file) => existsSync(file));
   const path = join(CACHE, "go-programs/bin", name);
   const args = ["build", ...FAST_BUILD, "-ldflags", `-s -w ${versionFlag}`, "-o", path, main];
@@ -55,6 +58,5 @@ export async function compiledProgram(name) {
  */
 export async function sourcesOf(name) {
   const { module, main = "." } = PROGRAMS[name];
-  const cwd = fileURLToPath(new URL(`./${module}/`, import.meta.url));
-  return await output(await goProgram(), ["list", "-f", "{{.Dir}}", main], { cwd, env: GO_ENV });
+  return await output(await goProgram(), ["list", "-f", "{{.Dir}}", main], { cwd: folderOf(module), env: GO_ENV });
 }

@@ -83,7 +83,9 @@ export function archiveNamespace({ admin, signal, namespace, deadlineMs }: Archi
     },
     ready: async (...names) => {
       for (const name of names) if ((await node(name)) === undefined) await create(name);
-      for (const name of names) await until(name, "Ready", "True");
+      const isReady = async (name: string) =>
+        (await until(name, "Ready", "True")).observedGeneration === (await node(name))?.metadata.generation;
+      for (const name of names) await waitUntil(`${name} to be ready with its present spec`, () => isReady(name), wait);
     },
     remove: async (kind, name) => {
       const uid = (await get(kind, name))?.metadata.uid ?? "";

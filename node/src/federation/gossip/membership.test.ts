@@ -46,6 +46,20 @@ test("a peer that only others reach is reported as dead after half a minute, unt
   expect(reported).toEqual(["alive", "dead", "alive"]);
 });
 
+test("a peer that calls, but has never answered, is reported and counted as dead after half a minute", () => {
+  const members = new Membership(rotating);
+  members.keepOnly(new Set([A]), 0);
+  const stateAfterMiss = (nowMs: number) => {
+    members.contacted(A, nowMs);
+    members.unanswered(A, nowMs);
+    members.missed(A, nowMs);
+    members.vouchedFor(A, nowMs);
+    return members.reportedStateOf(A);
+  };
+  expect([1_000, 30_000, 31_000].map(stateAfterMiss)).toEqual(["alive", "alive", "dead"]);
+  expect(members.counts()).toMatchObject({ alive: 0, dead: 1 });
+});
+
 test("a peer that was never seen is reported as unknown until it is dead, unless it calls", () => {
   const members = new Membership(rotating, () => {});
   members.keepOnly(new Set([A, B]), 0);

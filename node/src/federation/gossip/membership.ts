@@ -108,7 +108,7 @@ export class Membership {
 
   /**
    * The state shown in reports. A peer that has neither answered nor called since this process started is `unknown`, not
-   * `suspect`, until it counts as dead. One that has stopped answering this node is `dead`, even if others reach it.
+   * `suspect`, until it counts as dead. One that does not answer this node is `dead`, even if others reach it.
    */
   reportedStateOf(nodeId: string): PeerState {
     const member = this.#members.get(nodeId);
@@ -137,8 +137,8 @@ export class Membership {
   /** Called for each probe that the peer has not answered itself, also if others vouch for it. */
   unanswered(nodeId: string, nowMs: number): void {
     const member = this.#members.get(nodeId);
-    if (member?.answeredMs === undefined || member.isCutOff) return;
-    const { answeredMs, missedMs = nowMs } = member;
+    if (member === undefined || member.isCutOff) return;
+    const { missedMs = nowMs, answeredMs = missedMs } = member;
     const isCutOff = nowMs - answeredMs >= GOSSIP_LIMITS.cutOffMs && nowMs - missedMs >= GOSSIP_LIMITS.cutOffMs / 3;
     this.#members.set(nodeId, { ...member, missedMs, isCutOff });
     if (!isCutOff) this.prioritise(nodeId);
@@ -206,7 +206,7 @@ export class Membership {
 
   counts(): Readonly<Record<PeerState, number>> {
     const counts = { alive: 0, suspect: 0, dead: 0, unknown: 0 };
-    for (const { state } of this.#members.values()) counts[state] += 1;
+    for (const { state, isCutOff } of this.#members.values()) counts[isCutOff ? "dead" : state] += 1;
     return counts;
   }
 
