@@ -249,7 +249,7 @@ test("an exclusion hides them too, also while the file of another collection is 
   await world.pass("10s");
   await owner.declare({ name: collection, exclude: [ANN] });
   await world.pass("10s");
-  expect(await listed(owner)).toBe(NONE);
+  expect(await listed(owner)).toBe("0001");
   await world.pass("3m");
   expect(await listed(owner)).toBe(WITHOUT_ANN);
 });
@@ -297,17 +297,42 @@ test("a complete mirror shows those of other pages, until its owner has a file t
   expect([(await listed(holder)).slice(0, 2), await download(holder, meta)]).toEqual(["00", 401]);
 });
 
-test("an exclusion hides a conversion at another address, also at an incomplete mirror", async () => {
+const conversion = (uri: string, name: string) =>
+  warcRecord({ type: "conversion", uri, block: name, fields: { "WARC-Refers-To": id(name) } });
+
+test("an exclusion hides a conversion at another host, also at an incomplete mirror, and others stay throughout", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
+  const texts = ["ann", "bob"].map((name) => conversion(`https://texts.example/${name}`, name));
+  const shown = async (archive: MirrorArchive) => [
+    ...new Set((await (await read(archive, "/town/cdx?url=texts.example/*")).text()).match(/(?<=example\/)\w+/g)),
+  ];
   await owner.declare({ name: collection });
-  await owner.api.upload(gzipEach(["ann", "bob"].flatMap((name) => referring(name, name).slice(2))), collection);
+  await owner.api.upload(gzipEach(texts), collection);
   await holder.addMirror(collection, owner);
-  await untilListed(holder, "0101");
+  await holder.until("the texts", async () => (await shown(holder)).length === 2);
+  using _reads = slowReads(60_000);
   await owner.declare({ name: collection, exclude: [ANN] });
   await owner.api.upload(pages, collection);
-  await world.pass("1m");
-  expect([await listed(owner), await listed(holder)]).toEqual(["0001", "0001"]);
+  await world.pass("10s");
+  expect(await shown(owner)).toContain("bob");
+  await world.pass("2m");
+  expect([await shown(owner), await shown(holder)]).toEqual([["bob"], ["bob"]]);
+});
+
+test("a file with an excluded page casts doubt at once, also during the reads of another collection", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: "annex", exclude: [BOB] }, { name: collection, exclude: [ANN] });
+  await owner.api.upload(meta, collection);
+  await world.pass("5s");
+  using _reads = slowReads(60_000);
+  for (const file of [meta, pages]) await owner.api.upload(file, "annex");
+  await world.pass("5s");
+  expect(await listed(owner)).toBe("1011");
+  await owner.api.upload(pages, collection);
+  await world.pass("5s");
+  expect(await listed(owner)).toBe("0001");
 });
 
 test("they are hidden when the withdrawal is acknowledged, and the page's file is read once", async () => {

@@ -24,9 +24,8 @@ export const RECORD_IDS = `CREATE TABLE record_ids (collection TEXT NOT NULL, id
 
 /**
  * An orphan without a known page is in doubt, and hidden with any page, unless its collection is settled: all files with hidden
- * pages are read, so it belongs to none of them. An incomplete mirror (`is_mirror`) may lack the page's file. There, only conversions
- * are cleared, because files of extracted text (WET) consist of them, and the owner withdraws those of hidden pages one by one. They
- * are the orphans without an `id`.
+ * pages are read, so it belongs to none of them. An incomplete mirror may lack the page's file, and the files of a rule may be unread. Then only conversions (`is_mirror`)
+ * are cleared, because files of extracted text (WET) consist of them. They are the orphans without an `id`.
  */
 export const SETTLED = `CREATE TABLE settled_orphans (collection TEXT PRIMARY KEY, is_mirror INTEGER NOT NULL) WITHOUT ROWID;
   CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id);

@@ -41,7 +41,7 @@ import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
 interface PageFileParts extends UnreadParts {
   readonly index: Pick<CaptureIndex, "read" | "scan" | "attach">;
   readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite" | "separate">;
-  readonly recordIds: Pick<RecordIds, "learn" | "noteErased" | "unattributed">;
+  readonly recordIds: Pick<RecordIds, "learn" | "hide" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
@@ -170,6 +170,11 @@ export class PageFiles {
   /** See `RecordIds.learn`. */
   attachOrphans(collection: string, signal: AbortSignal): Promise<boolean> {
     return this.#parts.recordIds.learn(collection, signal);
+  }
+
+  /** See `RecordIds.hide`. */
+  hideOrphans(collection: string, signal: AbortSignal): Promise<void> {
+    return this.#parts.recordIds.hide(collection, signal);
   }
 
   /** See `RecordIds.unattributed`. */

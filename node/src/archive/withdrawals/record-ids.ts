@@ -15,7 +15,13 @@ import { placeKey } from "../captures/record-place.ts";
 import { isVisible, scopeOf } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import { ERASED_IDS, type RecordId, type RecordIdReads, type Settlement } from "../catalog/record-ids.ts";
+import {
+  ERASED_IDS,
+  type RecordId,
+  type RecordIdReads,
+  type Settlement,
+  type UnidentifiedFile,
+} from "../catalog/record-ids.ts";
 import type { LacksFiles } from "../collections/partial-mirrors.ts";
 import type { EditService } from "../edits/edits.ts";
 import { type Erasure, fileKey, type Rewrite } from "../erasure/erasure-store.ts";
@@ -23,6 +29,7 @@ import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { FileEvents } from "../storage/file-events.ts";
+import type { Hiding } from "./hidden-captures.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface RecordIdParts {
@@ -32,7 +39,6 @@ interface RecordIdParts {
   readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn">;
   readonly collections: () => readonly CollectionConfig[];
   readonly lacksFiles: LacksFiles;
-  readonly report: (causes: readonly string[]) => void;
   readonly fileEvents: Pick<FileEvents, "next" | "notify">;
   readonly logger: Pick<Logger, "warn">;
 }
@@ -50,6 +56,7 @@ const recordId = (id: string, { urlkey, timestamp }: PageCapture): RecordId => [
   urlkey.slice(0, KEY_CHARS),
   Number(timestamp),
 ];
+const isStored = ({ size }: UnidentifiedFile): boolean => size !== undefined;
 const editKey = ({ collection, hash }: FileName, part: number): string => `${collection}/${hash}/${part}`;
 
 export class RecordIds extends BackgroundTask {
@@ -58,6 +65,8 @@ export class RecordIds extends BackgroundTask {
   readonly #retryAtMs = new Map<string, number>();
   /** The running reads, by `fileKey`, so that callers who need the same file share one. */
   readonly #reading = new Map<string, Promise<boolean>>();
+  /** The collections whose last `learn` has failed. */
+  readonly #failed = new Set<string>();
   /** The mirrors that hide orphans, because they may lack the file of their page. */
   readonly #incomplete = new Set<string>();
   /** The last call of `learn`, by collection. */
@@ -72,28 +81,53 @@ export class RecordIds extends BackgroundTask {
     await Promise.allSettled([super.stop(), ...this.#reading.values()]);
   }
 
+  /** Why orphans stay hidden. */
+  get causes(): readonly string[] {
+    return [
+      ...Array.from(this.#failed, (name) => `${name}: a file with a hidden page cannot be read`),
+      ...Array.from(this.#incomplete, (name) => `${name}: the mirror lacks files of its owner`),
+    ];
+  }
+
   protected async run(signal: AbortSignal): Promise<void> {
-    const { collections, fileEvents, logger, report } = this.#parts;
+    const { collections, fileEvents } = this.#parts;
+    const running = new Map<string, Promise<unknown>>();
     await this.doubtAll();
     while (!signal.aborted) {
       const changed = fileEvents.next;
-      const [unreadable, incomplete]: [string[], string[]] = [[], []];
-      for (const { name: collection } of collections()) {
-        const isLearned = await this.learn(collection, signal).catch((err: unknown) => {
-          if (!signal.aborted)
-            logger.warn({ err, collection }, "cannot find the records of withdrawn pages; will retry");
-          return false;
-        });
-        if (!isLearned) unreadable.push(`${collection}: a file with a hidden page cannot be read`);
-        if (this.#incomplete.has(collection)) incomplete.push(`${collection}: the mirror lacks files of its owner`);
+      // A long read holds up neither other collections, nor the doubt that a new file casts on its own.
+      for (const { name } of collections()) {
+        if (running.has(name)) await Promise.allSettled([this.#doubt(name, signal)]);
+        else
+          running.set(
+            name,
+            this.#learnOrLog(name, signal).finally(() => running.delete(name)),
+          );
+        await untilAborted(Promise.resolve(running.get(name)), AbortSignal.timeout(PAUSE_MS));
       }
-      report([...unreadable, ...incomplete]);
-      const next =
-        unreadable.length === 0 ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
+      const isDone = running.size === 0 && this.#failed.size === 0;
+      const next = isDone ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
       await untilAborted(next, signal)
         .then(() => background.pause(PAUSE_MS, { signal, ref: false }))
         .catch(() => undefined);
     }
+    await Promise.all(running.values());
+  }
+
+  async #learnOrLog(collection: string, signal: AbortSignal): Promise<void> {
+    const isLearned = await this.learn(collection, signal).catch((err: unknown) => {
+      if (!signal.aborted)
+        this.#parts.logger.warn({ err, collection }, "cannot find the records of withdrawn pages; will retry");
+      return false;
+    });
+    if (isLearned) this.#failed.delete(collection);
+    else this.#failed.add(collection);
+  }
+
+  /** Returns once the orphans of hidden pages are hidden, by a short read or else by doubt. */
+  async hide(collection: string, signal: AbortSignal): Promise<void> {
+    if ((await this.#doubt(collection, signal)) === undefined) return;
+    await untilAborted(this.#learnOrLog(collection, this.lifetime), AbortSignal.timeout(PAUSE_MS));
   }
 
   /** Call it when rules or a mirror's record have changed. It reads no file, so that no collection waits for the reads of another. */
@@ -106,15 +140,16 @@ export class RecordIds extends BackgroundTask {
   /** Attaches the collection's orphans to its hidden pages, and hides the others until then. @returns false if a file could not be read */
   async learn(collection: string, signal: AbortSignal): Promise<boolean> {
     const doubt = await this.#doubt(collection, signal);
-    const { index } = this.#parts;
+    const { index, fileEvents } = this.#parts;
     if (doubt === undefined) this.#incomplete.delete(collection);
     if (doubt === undefined) return true;
     const { turn, unread, settlement } = doubt;
     let isDone = true;
-    for (const { hash, size } of unread)
+    for (const [hash, size] of unread)
       if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
     // A later call may know of further pages.
-    if (isDone && this.#lastTurns.get(collection) === turn) await this.#settle(collection, settlement, signal);
+    if (this.#lastTurns.get(collection) !== turn) fileEvents.notify();
+    else if (isDone) await this.#settle(collection, settlement, signal);
     if (settlement !== "settled" && (await index.read("hasUnsettled", collection, signal)))
       this.#incomplete.add(collection);
     else this.#incomplete.delete(collection);
@@ -131,21 +166,28 @@ export class RecordIds extends BackgroundTask {
     if (!(await index.read("hasOrphans", collection, signal))) return undefined;
     const turn = Symbol();
     this.#lastTurns.set(collection, turn);
-    const ranges = [...hidings, ...(withdrawn ? [withdrawn] : [])].flatMap((hiding) => hiding.ranges());
-    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
-    const files = await index.read("unidentified", { collection, hashes }, signal);
-    const unread = files.flatMap(({ hash, size }) => (size === undefined ? [] : { hash, size }));
-    const isWhole =
-      config?.mirror === undefined || (unread.length === files.length && (await this.#hasHadAll(collection, signal)));
-    const settlement: Settlement = isWhole ? "settled" : "only-conversions";
-    if (unread.length > 0) await this.#settle(collection, "in-doubt", signal);
-    else if (!isWhole) await this.#settle(collection, settlement, signal);
-    return { turn, unread, settlement };
+    const ofWithdrawn = await this.#unidentified(collection, withdrawn ? [withdrawn] : [], signal);
+    const files = [...ofWithdrawn, ...(await this.#unidentified(collection, hidings, signal))];
+    const unread = new Map(files.flatMap(({ hash, size }) => (size === undefined ? [] : [[hash, size]])));
+    const isWhole = config?.mirror === undefined || (await this.#hasHadAll(collection, files, signal));
+    // A rule can cover nearly all files. Conversions stay meanwhile, because it applies to their own addresses.
+    if (ofWithdrawn.some(isStored)) await this.#settle(collection, "in-doubt", signal);
+    else if ((unread.size > 0 || !isWhole) && this.#lastTurns.get(collection) === turn)
+      await this.#settle(collection, "only-conversions", signal);
+    return { turn, unread, settlement: isWhole ? "settled" : "only-conversions" } as const;
   }
 
-  /** Whether a mirror has or had each file that its owner has signed. */
-  async #hasHadAll(collection: string, signal: AbortSignal): Promise<boolean> {
+  async #unidentified(collection: string, hidings: readonly Hiding[], signal: AbortSignal) {
+    const { index } = this.#parts;
+    const ranges = hidings.flatMap((hiding) => hiding.ranges());
+    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
+    return index.read("unidentified", { collection, hashes }, signal);
+  }
+
+  /** Whether a mirror has or had each file that its owner has signed, and can still read those with hidden pages. */
+  async #hasHadAll(collection: string, files: readonly UnidentifiedFile[], signal: AbortSignal): Promise<boolean> {
     const { index, lacksFiles } = this.#parts;
+    if (!files.every(isStored)) return false;
     return !(await lacksFiles(collection)) && (await index.read("forgottenFiles", collection, signal)).length === 0;
   }
 
@@ -209,8 +251,8 @@ export class RecordIds extends BackgroundTask {
     }
     for (const [part, value] of parts.entries()) {
       const key = editKey(file, part);
-      const isStored = JSON.stringify((await edits.get(ERASED_IDS, key))?.value) === JSON.stringify(value);
-      if (!isStored) await edits.write({ kind: ERASED_IDS, key, value, collection, author: "" });
+      const isWritten = JSON.stringify((await edits.get(ERASED_IDS, key))?.value) === JSON.stringify(value);
+      if (!isWritten) await edits.write({ kind: ERASED_IDS, key, value, collection, author: "" });
     }
     return [...known.values()];
   }

@@ -241,8 +241,8 @@ export function openArchive(parts: ArchiveParts): Archive {
   const recordIds = new RecordIds({
     ...{ index, parser, edits, withdrawnPages, collections, fileEvents, logger },
     lacksFiles: (collection) => lacksFiles(collection),
-    report: state.reporter("records-in-doubt"),
   });
+  state.check("records-in-doubt", () => recordIds.causes);
   const tasks = [
     unfinished,
     new BlockCounting(index, logger),

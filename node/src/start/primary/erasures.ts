@@ -15,7 +15,9 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
   const { lacking, textAtReplicas } = new CopyWaits({
     services,
     replicas: () => replicasOf(node),
-    expectedReplicas: () => node.replicaWait?.expected ?? [],
+    isExpected: (url) =>
+      node.config.primary?.replicas !== undefined ||
+      (node.replicaWait?.expected ?? []).some((name) => url.startsWith(`https://${name}.`)),
     backups: buckets.backupsOnDemand,
     backupSource: buckets.backupSource,
     holders: node.publishing.holders,

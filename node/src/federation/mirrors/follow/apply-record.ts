@@ -8,7 +8,6 @@ import type { ArchiveServices } from "../../../archive/archive.ts";
 import { isUnreadable, type MirrorState, ownersDeletion } from "../../../archive/lifecycle/stored-mirror.ts";
 import { literalId, type PresentId, type PresentNodeId } from "../../../contract/identity/present-id.ts";
 import type { ConsentKind } from "../../../contract/settings/mirrors.ts";
-import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
 import { type CollectionChange, subjectOf } from "../../../protocol/collection-feed.ts";
 import {
   type CollectionRecord,
@@ -42,7 +41,7 @@ export interface ApplyParts extends TakeOverParts {
 }
 
 /** Withdrawing more would take seconds, because files are parsed again. The collection is closed meanwhile. */
-const WHILE_OPEN = { files: 50, bytes: 64 * 1024 ** 2, orphansMs: 1_000 } as const;
+const WHILE_OPEN = { files: 50, bytes: 64 * 1024 ** 2 } as const;
 const NO_CONSENT: ReadonlySet<ConsentKind> = new Set();
 
 export const refOf = ({ owner, collection }: CollectionRef): CollectionRef => ({ owner, collection });
@@ -300,7 +299,7 @@ async function applyChanges(
     total.pages += pages.length;
     total.files += files.length;
     await withdrawals.applyPages(name, pages);
-    await hideOrphans(parts, name, pages, signal);
+    await hideOrphans(services, name, pages, signal);
     for (const change of files) {
       signal.throwIfAborted();
       total.bytes += (await services.blobs.blob(name, change.file, signal))?.size ?? 0;
@@ -317,18 +316,13 @@ async function applyChanges(
   return total.pages + total.files + total.replaced > 0;
 }
 
-/** A record that names a withdrawn page only by an id is hidden once the page's files are read. */
 async function hideOrphans(
-  { services }: ApplyParts,
+  { pageFiles }: ApplyParts["services"],
   name: string,
   pages: readonly { readonly withdrawn: boolean }[],
   signal: AbortSignal,
 ): Promise<void> {
-  if (!pages.some(({ withdrawn }) => withdrawn)) return;
-  const reading = services.pageFiles.attachOrphans(name, signal);
-  if ((await untilAborted(reading, AbortSignal.timeout(WHILE_OPEN.orphansMs))) !== undefined) return;
-  await updateState(services, name, { isHiding: true });
-  await reading;
+  if (pages.some(({ withdrawn }) => withdrawn)) await pageFiles.hideOrphans(name, signal);
 }
 
 /** Only participants in campaigns need them, and other mirrors start without reading the feed. */

@@ -20,8 +20,8 @@ interface WaitParts {
   readonly services: Pick<ArchiveServices, "withdrawnPages" | "collectionList">;
   /** Opens connections to the possible read replicas of this archive. Some of the addresses may belong to no existing pod. */
   readonly replicas: () => readonly Replica[];
-  /** The names of those that must exist. */
-  readonly expectedReplicas: () => readonly string[];
+  /** Whether there must be a replica at this address. */
+  readonly isExpected: (url: string) => boolean;
   /** Absent if no backup is configured. */
   readonly backups: Pick<BackupsOnDemand, "begin" | "progress"> | undefined;
   readonly backupSource: Pick<BackupSource, "find">;
@@ -120,21 +120,20 @@ export class CopyWaits {
       .map(({ name }) => name);
   }
 
+  /** Ends at the first that is not done, so that only one at a time rewrites its databases. */
   async #lackingReplicas(
     isDone: (replica: Replica, signal: AbortSignal) => Promise<boolean>,
     signal: AbortSignal,
   ): Promise<readonly ErasureObstacle[]> {
-    const { replicas, expectedReplicas } = this.#parts;
-    const lacking: ErasureObstacle[] = [];
+    const { replicas, isExpected } = this.#parts;
     await using opened = new AsyncDisposableStack();
     for (const replica of replicas().map((one) => opened.adopt(one, one.close))) {
       const within = anySignal([signal, AbortSignal.timeout(REPLICA_MS)]);
       // A host name that does not resolve has no pod. The volume of an expected replica outlasts its pod.
-      const isExpected = expectedReplicas().some((name) => replica.url.startsWith(`https://${name}.`));
-      if (!(await isDone(replica, within).catch((error: unknown) => isNameUnknown(error) && !isExpected)))
-        lacking.push({ kind: "replica", subject: replica.url });
+      if (!(await isDone(replica, within).catch((error: unknown) => isNameUnknown(error) && !isExpected(replica.url))))
+        return [{ kind: "replica", subject: replica.url }];
     }
-    return lacking;
+    return [];
   }
 }
 
