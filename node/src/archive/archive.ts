@@ -191,6 +191,7 @@ export interface BlobChanges {
   readonly more: boolean;
 }
 
+export type * from "./services/archive-outcomes.ts";
 export type { JournalLines, JournalPage, JournalPosition, JournalService } from "./services/journal-service.ts";
 export type * from "./services/raw-capture-service.ts";
 export type * from "./services/search-services.ts";

@@ -21,6 +21,7 @@ import type { CaptureUse } from "./captures/capture-choice.ts";
 import { missingStreams } from "./captures/missing-streams.ts";
 import { AccessError } from "./errors.ts";
 import { type CurrentCaller, originalSources } from "./original-sources.ts";
+import { type CaptureQueryOutcome, type MissingArchive, noteOutcomes } from "./services/archive-outcomes.ts";
 import type { WantedText } from "./services/capture-text-service.ts";
 import type { ExportBatch, ExportContent, ExportSelection, HitBatch } from "./services/export-service.ts";
 import type { HeldCapture } from "./services/held-captures.ts";
@@ -46,6 +47,7 @@ export interface ReaderSources {
   readonly mementos: Pick<CaptureSearchService, "listAll">;
   readonly federated: FederatedSearchService;
   readonly nodeId?: () => string;
+  readonly peerName?: ((nodeId: string) => string) | undefined;
 }
 
 export type ReaderFor = (caller: Caller) => Reader;
@@ -91,6 +93,15 @@ export class Reader {
     const collections = all ?? names.map((name) => this.#readable(name));
     const view = { name: ALL_ARCHIVES, collections, audience: undefined, ...holdersFor(this.#caller) };
     return new ViewReader(this.#sources, this, view);
+  }
+
+  /** The captures of the peers alone. */
+  peers(): ViewReader {
+    return new ViewReader(this.#sources, this, {
+      name: ALL_ARCHIVES,
+      collections: [],
+      audience: audienceOf(this.#caller),
+    });
   }
 
   /** What this archive itself holds of a collection or a trial. */
@@ -249,7 +260,7 @@ class ViewReader {
     this.reader = reader;
     this.hasNewRestriction = watch ?? sources.access.watchRestrictions(view.collections);
     this.#sources = sources;
-    this.#view = view;
+    this.#view = { outcomes: new Map(), ...view };
   }
 
   get mayAskOtherArchives(): boolean {
@@ -307,8 +318,10 @@ class ViewReader {
     return this.#sources.captures.nearest(this.#view, timestamp, url, signal, use);
   }
 
-  listAll(url: string, page: ListPage, signal: AbortSignal) {
-    return this.#sources.mementos.listAll(this.#view, url, page, signal);
+  async listAll(url: string, page: ListPage, signal: AbortSignal) {
+    const found = await this.#sources.mementos.listAll(this.#view, url, page, signal);
+    noteOutcomes(this.#view.outcomes, found.archives);
+    return found;
   }
 
   listLocal(url: string, page: ListPage, signal: AbortSignal) {
@@ -378,6 +391,26 @@ class ViewReader {
 
   holderOutcomes() {
     return this.#sources.captures.holderOutcomes(this.#view);
+  }
+
+  /** Whether each other archive has answered the look-ups so far. */
+  outcomes(): readonly CaptureQueryOutcome[] {
+    const all = new Map(this.#view.outcomes);
+    noteOutcomes(all, this.holderOutcomes());
+    return [...all.values()];
+  }
+
+  missingArchives(): readonly MissingArchive[] {
+    const viewOf = (nodeId: string | undefined) => this.otherArchives().find(({ id }) => id === nodeId)?.view;
+    return this.outcomes()
+      .filter(({ hasAnswered }) => !hasAnswered)
+      .map(({ nodeId, hasRefused = false }) => ({ name: this.nameOf(nodeId), view: viewOf(nodeId), hasRefused }));
+  }
+
+  /** Of a peer, or of a Memento or CDX archive. */
+  nameOf(nodeId: string | undefined): string | undefined {
+    if (nodeId === undefined) return undefined;
+    return this.otherArchives().find(({ id }) => id === nodeId)?.name ?? this.#sources.peerName?.(nodeId);
   }
 
   otherArchives() {

@@ -1,5 +1,7 @@
 /** Creates the capture services of a read replica, which reaches peers only through its primary. */
+
 import type { ArchiveServices, View } from "../archive/archive.ts";
+import { UNKNOWN_ARCHIVES } from "../archive/services/archive-outcomes.ts";
 import { otherArchivesIn } from "../archive/services/other-archive-views.ts";
 import { activeOtherArchives } from "../contract/settings/other-archives.ts";
 import { createFederatedCaptures } from "../federation/captures/federated-captures.ts";
@@ -45,7 +47,13 @@ export function replicaCaptures(
     lists: captureLists,
     mayAskAnonymously: () => false,
     dividedOf: () => undefined,
-    peers: { ask: () => [], shown: async () => [], served: () => {}, outcomes: () => [] },
+    peers: {
+      ask: () => [],
+      shown: async () => [],
+      served: () => {},
+      outcomes: () => [],
+      away: () => [UNKNOWN_ARCHIVES],
+    },
     remote: { open: async () => undefined },
   });
   const otherArchives = (view: View) => otherArchivesIn(view, activeOtherArchives(settings.list("otherArchives")));

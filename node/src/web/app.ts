@@ -27,6 +27,7 @@ import { isPeerUpgrade, routeUpgrades } from "./requests/upgrade.ts";
 import { routableMethod } from "./requests/wrong-methods.ts";
 import { completeCacheControl, PRIVATE } from "./responses/cache-control.ts";
 import { toProblem } from "./responses/error-mapping.ts";
+import { reportArchives } from "./responses/missing-archives.ts";
 import {
   HttpProblem,
   isFailure,
@@ -262,6 +263,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
   if (!request.raw.complete && request.method !== "GET" && request.method !== "HEAD") drain(request, reply, problem);
   // These headers were set for the response that failed.
   for (const name of CONTENT_HEADERS) reply.removeHeader(name);
+  const missing = problem.code === "capture-unknown" ? reportArchives(reply) : [];
   if (wantsPage(request) || isRefusedLink(request, status)) {
     const page = {
       code: problem.code,
@@ -269,6 +271,7 @@ export function sendProblem(request: FastifyRequest, reply: FastifyReply, proble
       detail: problem.message,
       path: request.originalUrl,
       requestId: request.id,
+      missing,
     };
     return sendPage(reply.code(status), (language) => problemPage(page, language));
   }

@@ -16,7 +16,7 @@ import { archiveMembers } from "../../testkit/nodes/archive-members.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 
 const SOON = { timeout: 120_000, interval: 250 };
-const NOTE = "Not all archives that keep";
+const NOTE = "No answer from";
 const EVERYWHERE = { cdx: true, timeMap: true, calendar: true, recorded: true, replayed: true, search: true };
 const NOWHERE = Object.fromEntries(Object.keys(EVERYWHERE).map((path) => [path, false]));
 

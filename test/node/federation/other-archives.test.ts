@@ -282,7 +282,7 @@ test("pages do not wait for a silent archive, and its late response serves the n
   expect((await get(`/memento/${OURS}mp_/${at("public")}`)).status).toBe(200);
   expect((await get(`/memento/${OURS}im_/${at("none.png")}`)).status).toBe(404);
   const calendar = await get(`/memento/*/${at("public")}`, { accept: "text/html" });
-  expect([calendar.status, calendar.text]).toEqual([200, expect.stringContaining("has not answered yet")]);
+  expect([calendar.status, calendar.text]).toEqual([200, expect.stringContaining("No answer from")]);
   const missing = await get(`/memento/*/${at("slow")}`, { accept: "text/html" });
   expect([missing.status, missing.text]).toEqual([404, expect.stringContaining(`/memento--town/*/${at("slow")}`)]);
   other.override = undefined;

@@ -321,7 +321,7 @@ test("readers are told when a holder did not answer", async () => {
   expect([rowsOf(listed).length, listed.headers["asfp-archives"]]).toEqual([3, "asked=3, answered=2"]);
   const unknown = "http://news.example/unknown";
   for (const path of ["*/http://news.example/", "*/news.example/*", `2010/${unknown}`, `2010if_/${unknown}`]) {
-    expect((await at.get(`/news/${path}`)).body, path).toContain("Not all archives that keep");
+    expect((await at.get(`/news/${path}`)).body, path).toContain("No answer from");
   }
-  expect((await at.get("/news/20200101000000/http://news.example/")).body).toContain("An archive did not answer");
+  expect((await at.get("/news/20200101000000/http://news.example/")).body).toContain("No answer from");
 });

@@ -3,6 +3,7 @@
 import type { Substitution } from "../../model/replay/substitution.ts";
 import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { CaptureRange, StoredCapture } from "../catalog/stored-capture.ts";
+import type { CaptureQueryOutcome } from "./archive-outcomes.ts";
 import type { ShownArchive, View } from "./view.ts";
 
 /**
@@ -119,19 +120,6 @@ export interface ListPage {
   /** Inclusive, 14 digits; absent: from the first. */
   readonly from: string | undefined;
   readonly limit: number;
-}
-
-/** The outcome of asking one archive for captures. */
-export interface CaptureQueryOutcome {
-  /** Absent: this node. */
-  readonly nodeId: string | undefined;
-  readonly hasAnswered: boolean;
-  /** Its access rules forbid the look-up, which does not count as an answer. */
-  readonly hasRefused?: boolean;
-  /** The limit on peers or the time limit left it out. */
-  readonly isUnasked?: boolean;
-  /** It has captures for which the list has no room. */
-  readonly hasMore?: boolean;
 }
 
 /** Opens captures in this archive and, if the view says so, in others. */

@@ -1,4 +1,5 @@
 /** What a request reads: one collection, or all that the caller may read, treated as one. */
+import type { ArchiveOutcomes } from "./archive-outcomes.ts";
 
 export interface View {
   /** The first path segment of the view. */
@@ -29,6 +30,8 @@ export interface View {
   readonly firstKey?: string;
   /** Captures are opened in place of this URL, so whatever would hide a capture of it hides them too. */
   readonly requestedUrl?: string | undefined;
+  /** Each look-up adds who has answered. A narrowed view shares it. */
+  readonly outcomes?: ArchiveOutcomes;
 }
 
 /** What this archive itself holds of one collection. */

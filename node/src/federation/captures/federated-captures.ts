@@ -5,6 +5,7 @@
  * Captures from this archive and from trusted peers take precedence. Those from untrusted peers are only a fallback:
  * otherwise anyone could substitute their own content for any page.
  */
+
 import type {
   Audience,
   CaptureListService,
@@ -25,6 +26,7 @@ import {
   spelledLike,
 } from "../../archive/captures/capture-choice.ts";
 import { isPageOrData, variedHeaders } from "../../archive/captures/variant-choice.ts";
+import { type CaptureQueryOutcome, noteOutcomes } from "../../archive/services/archive-outcomes.ts";
 import type { DividedOf } from "../../archive/services/divided-collections.ts";
 import { digestKey } from "../../archive/warc/digest.ts";
 import { CodedError } from "../../contract/coded-error.ts";
@@ -54,7 +56,7 @@ const MAX_URLS_CHARS = 14_000;
 export interface FederatedCapturesDeps {
   readonly captures: RawCaptureService;
   readonly lists: Pick<CaptureListService, "best" | "list">;
-  readonly peers: Pick<PeerCaptureQueries, "ask" | "shown" | "served" | "outcomes">;
+  readonly peers: Pick<PeerCaptureQueries, "ask" | "shown" | "served" | "outcomes" | "away">;
   readonly remote: Pick<PeerCaptures, "open">;
   readonly dividedOf: DividedOf;
   /** Whether the rate limit allows sending another anonymous query to all peers. */
@@ -74,8 +76,11 @@ export function createFederatedCaptures(deps: FederatedCapturesDeps): CaptureSea
         if (others === undefined) throw new MementoError("HOLDER_FAILED", {});
         return nearestAtPeer(deps, { timestamp, url, use, accept, ...others }, signal);
       }
-      if (others === undefined) return deps.captures.nearest(view, timestamp, url, signal, use);
-      return nearestOfAll(deps, view, { timestamp, url, use, accept, requestedUrl, ...others }, signal);
+      if (others !== undefined)
+        return nearestOfAll(deps, view, { timestamp, url, use, accept, requestedUrl, ...others }, signal);
+      const own = await deps.captures.nearest(view, timestamp, url, signal, use);
+      if (own?.timestamp !== timestamp) noteOutcomes(view.outcomes, outcomesOfPeers(deps, view, []));
+      return own;
     },
     listAll: (...requested) => listAll(deps, ...requested),
     holderOutcomes: (view) => dividedIn(view, deps.dividedOf).flatMap((divided) => deps.peers.outcomes(divided)),
@@ -100,7 +105,7 @@ export function withContentOfHolders(
         if (mirror?.contentHolders === undefined) throw error;
         const divided = { ...mirror, holders: mirror.contentHolders };
         const wanted = { timestamp, url, use, accept: view.accept, audience: divided.audience, divided };
-        const found = await candidates(deps, wanted, HOLDER_TIMEOUT_MS, signal);
+        const found = candidatesIn(await nearestLists(deps, wanted, HOLDER_TIMEOUT_MS, signal));
         const exact = found.filter(({ capture }) => capture.timestamp === timestamp);
         const opened = await openFirst(deps, exact, wanted, signal);
         if (opened === undefined) throw error;
@@ -122,7 +127,7 @@ export async function nearestOfTrustedPeers(
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const wanted: Wanted = { ...resource, use: "resource", audience };
-  const found = await candidates(deps, wanted, TIMEOUTS_MS.withoutLocal, signal);
+  const found = candidatesIn(await nearestLists(deps, wanted, TIMEOUTS_MS.withoutLocal, signal));
   const trusted = found.filter(({ isTrusted }) => isTrusted);
   return openFirst(deps, trusted, wanted, signal);
 }
@@ -236,14 +241,20 @@ async function nearestOfAll(
   const atPeer = async (from: PeerCaptureList, candidate: Candidate) => {
     const { lost, substitute } = local;
     if (substitute !== undefined && !isBetter(candidate, substitute, timestamp)) return undefined;
-    const open = () => openAtPeer(deps, from, candidate.capture, wanted, signal);
+    const open = () =>
+      openAtPeer(deps, from, candidate.capture, wanted, signal).catch((error: unknown) => {
+        noteOutcomes(view.outcomes, [{ nodeId: from.nodeId, hasAnswered: false }]);
+        throw error;
+      });
     const opened = await unlessFailed(open, failures, signal);
     return opened && inPlaceOf(lost, candidate.capture, opened);
   };
   const isEnough = own !== undefined && isFinal(own, wanted, divided?.kind);
   const final = isEnough ? await here() : undefined;
   if (final !== undefined) return final;
-  const found = await candidates(deps, wanted, timeoutMsFor(wanted, own), signal);
+  const responses = await nearestLists(deps, wanted, timeoutMsFor(wanted, own), signal);
+  noteOutcomes(view.outcomes, outcomesOfPeers(deps, view, responses));
+  const found = candidatesIn(responses);
   if (own !== undefined && !isEnough) found.unshift({ capture: own, from: undefined, isTrusted: true });
   for (const candidate of bestFirst(found, wanted).slice(0, MAX_TRIES)) {
     const opened = await (candidate.from === undefined ? here() : atPeer(candidate.from, candidate));
@@ -288,8 +299,22 @@ async function nearestLists(
   return queryPeers(deps, { ...wanted, asked, limit: 1 }, timeoutMs, signal);
 }
 
-async function candidates(...query: Parameters<typeof nearestLists>): Promise<Candidate[]> {
-  const responses = await nearestLists(...query);
+/** Of all peers of a view of all archives, also those that were not asked. */
+function outcomesOfPeers(
+  { peers }: Pick<FederatedCapturesDeps, "peers">,
+  view: View,
+  responses: readonly PeerCaptureList[],
+): readonly CaptureQueryOutcome[] {
+  if (view.audience === undefined) return [];
+  const asked = responses.map(({ nodeId, hasAnswered, isUnasked }) => ({
+    nodeId,
+    hasAnswered,
+    ...(isUnasked && { isUnasked }),
+  }));
+  return [...asked, ...peers.away(view.peers, asked)];
+}
+
+function candidatesIn(responses: readonly PeerCaptureList[]): Candidate[] {
   // Of equal captures, one whose content is already on its way is taken.
   return responses
     .toSorted((a, b) => Number(b.content !== undefined) - Number(a.content !== undefined))
@@ -369,13 +394,7 @@ async function listAll(
     ...withUntrusted(mergeLists([own, ...listsOf(true)], limit), listsOf(false), limit),
     archives: [
       { nodeId: undefined, hasAnswered: true },
-      ...(others?.divided === undefined
-        ? responses.map(({ nodeId, hasAnswered, isUnasked }) => ({
-            nodeId,
-            hasAnswered,
-            ...(isUnasked && { isUnasked }),
-          }))
-        : deps.peers.outcomes(others.divided)),
+      ...(others?.divided === undefined ? outcomesOfPeers(deps, view, responses) : deps.peers.outcomes(others.divided)),
     ],
   };
 }

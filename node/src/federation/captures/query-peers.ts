@@ -105,6 +105,14 @@ export class PeerCaptureQueries {
     });
   }
 
+  /** The peers of a view of all archives, apart from those that `ask` has results for. */
+  away(choice: View["peers"], asked: readonly CaptureQueryOutcome[]): readonly CaptureQueryOutcome[] {
+    const ids = new Set(asked.map(({ nodeId }) => nodeId));
+    return this.#peers()
+      .filter((peer) => isChosen(peer, choice) && !ids.has(peer.nodeId))
+      .map(({ nodeId }) => ({ nodeId, hasAnswered: false, isUnasked: true, isAway: true }));
+  }
+
   served(nodeId: string): void {
     this.#lastServed = nodeId;
   }
@@ -154,7 +162,8 @@ export class PeerCaptureQueries {
 
   #select({ audience, url, divided, peers }: PeerQuery): readonly Target[] {
     const host = URL.parse(url)?.hostname ?? "";
-    const targets: readonly Target[] = divided === undefined ? this.#peers() : this.#holders(divided);
+    const available = () => this.#peers().flatMap((peer) => (this.#isAvailable(peer, undefined) ? { peer } : []));
+    const targets: readonly Target[] = divided === undefined ? available() : this.#holders(divided);
     return targets
       .filter(({ peer }) => isChosen(peer, peers))
       .map((target) => ({ ...target, isLikely: this.#deps.hasPagesOf(audience, target.peer.nodeId, host) }))
@@ -166,9 +175,11 @@ export class PeerCaptureQueries {
       );
   }
 
-  #peers(): readonly Target[] {
-    const isUsed = (peer: KnownPeer) => maySearch(peer) && peer.weight > 0 && this.#isAvailable(peer, undefined);
-    return this.#deps.directory.known().flatMap((peer) => (isUsed(peer) ? { peer } : []));
+  /** A plain peer takes no look-ups. Whether a peer is one is unknown before its first connection. */
+  #peers(): readonly KnownPeer[] {
+    const mayRead = ({ features, capabilities, isConnected }: KnownPeer) =>
+      features?.includes(READ.feature) === true || (!isConnected && capabilities.length === 0);
+    return this.#deps.directory.known().filter((peer) => maySearch(peer) && peer.weight > 0 && mayRead(peer));
   }
 
   /** Roles and weights select peers for searches of all archives. A holder is needed whatever they say. */

@@ -2,6 +2,7 @@
  * A read replica has no connections to peers. From its primary, it gets the captures of a divided collection's other
  * holders, and for the view of all archives public captures that it lacks or has as errors.
  */
+
 import type { Readable } from "node:stream";
 import type {
   CaptureQueryOutcome,
@@ -11,6 +12,7 @@ import type {
   View,
 } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError, isError, replacesError } from "../../archive/captures/capture-choice.ts";
+import { type ArchiveOutcomes, noteOutcomes, UNKNOWN_ARCHIVES } from "../../archive/services/archive-outcomes.ts";
 import type { DividedCollection } from "../../archive/services/divided-collections.ts";
 import { FORWARDED_LOOKUP_HEADER, replayPath } from "../../contract/collections/replay-path.ts";
 import { substitutionIn } from "../../model/replay/substitution.ts";
@@ -53,13 +55,18 @@ interface Wanted {
   readonly use: CaptureUse;
 }
 
+const COVERAGE = /^asked=(\d+), answered=(\d+)(.*)/;
+
 export function throughPrimary(deps: ReplicaCapturesDeps): SharedCaptureService {
   const { local, primary } = deps;
   return {
     nearest: async (view, timestamp, url, signal, use = "page") => {
       const kind = divisionIn(view, deps.divisionOf);
       const here = local.nearest(view, timestamp, url, signal, use);
-      if (primary.isUnreachable()) return here;
+      if (primary.isUnreachable()) {
+        if (view.audience !== undefined) noteOutcomes(view.outcomes, [UNKNOWN_ARCHIVES]);
+        return here;
+      }
       const wanted = { timestamp, url, use };
       if (kind !== undefined) return ofHolders(deps, { view, kind, here }, wanted, signal);
       const isLocal = view.audience === undefined && view.otherArchives === undefined;
@@ -79,7 +86,7 @@ export function unknownHolders(
   view: View,
   divisionOf: ReplicaCapturesDeps["divisionOf"],
 ): readonly CaptureQueryOutcome[] {
-  return divisionIn(view, divisionOf) === "mirror" ? [{ nodeId: undefined, hasAnswered: false }] : [];
+  return divisionIn(view, divisionOf) === "mirror" ? [UNKNOWN_ARCHIVES] : [];
 }
 
 /**
@@ -106,7 +113,7 @@ async function ofHolders(
     ...variantHeaders(view),
     ...(view.holders === "of-all" && { [CAPTURE_REPLAY_HEADER]: "1" }),
   };
-  const other = await ofPrimary(primary, { ...wanted, collection, headers }, signal);
+  const other = await ofPrimary(primary, { ...wanted, collection, headers, outcomes: view.outcomes }, signal);
   if (other !== undefined) return other;
   unused.move();
   return await here;
@@ -123,12 +130,14 @@ async function ofAllArchives(
   // Memento and CDX archives do not replace even an error.
   const isForPeers = view.otherArchives === undefined || own !== undefined;
   const headers = { ...variantHeaders(view), ...(isForPeers && { [FORWARDED_LOOKUP_HEADER]: "1" }) };
-  const other = await ofPrimary(primary, { ...wanted, collection: view.name, headers }, signal).catch(
-    async (error: unknown) => {
-      await own?.[Symbol.asyncDispose]();
-      throw error;
-    },
-  );
+  const other = await ofPrimary(
+    primary,
+    { ...wanted, collection: view.name, headers, outcomes: view.outcomes },
+    signal,
+  ).catch(async (error: unknown) => {
+    await own?.[Symbol.asyncDispose]();
+    throw error;
+  });
   return own === undefined || other === undefined ? (own ?? other) : betterOf(own, other, use);
 }
 
@@ -149,12 +158,18 @@ async function betterOf(ownError: RawCapture, other: RawCapture, use: CaptureUse
 
 async function ofPrimary(
   primary: Primary,
-  asked: Wanted & { readonly collection: string; readonly headers?: Readonly<Record<string, string>> },
+  asked: Wanted & {
+    readonly collection: string;
+    readonly headers?: Readonly<Record<string, string>>;
+    readonly outcomes: ArchiveOutcomes | undefined;
+  },
   signal: AbortSignal,
 ): Promise<RawCapture | undefined> {
   const { collection, timestamp, url, use } = asked;
   const path = replayPath(collection, timestamp, url);
   const response = await request(primary, { path, headers: { ...asked.headers, [CAPTURE_USE_HEADER]: use } }, signal);
+  const [, asking, answered, unasked] = COVERAGE.exec(String(response?.headers["asfp-archives"])) ?? [];
+  if (response === undefined || asking !== answered || unasked) noteOutcomes(asked.outcomes, [UNKNOWN_ARCHIVES]);
   if (response === undefined) return undefined;
   const { status, body } = response;
   // Destroying an unread body emits an error. A reader gets errors from the iteration.

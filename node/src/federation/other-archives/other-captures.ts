@@ -3,8 +3,10 @@
  * are only a fallback for URLs that no other has, and are listed beside the others. The view of one archive has only
  * its captures.
  */
+
 import type { CaptureSearchService, ListedCapture, ListPage, View } from "../../archive/archive.ts";
 import { type CaptureUse, isAvoidableError } from "../../archive/captures/capture-choice.ts";
+import { type ArchiveOutcomes, noteOutcomes } from "../../archive/services/archive-outcomes.ts";
 import { otherArchivesIn } from "../../archive/services/other-archive-views.ts";
 import { otherArchiveView } from "../../contract/collections/replay-path.ts";
 import { earliestTimestamp, epochSecondsOf } from "../../model/captures/timestamp.ts";
@@ -28,6 +30,7 @@ interface Wanted {
   /** 1 to 14 digits. */
   readonly timestamp: string;
   readonly use: CaptureUse;
+  readonly outcomes?: ArchiveOutcomes | undefined;
 }
 
 interface Candidate {
@@ -52,7 +55,13 @@ export function withOtherArchives(trusted: CaptureSearchService, deps: OtherCapt
       if (found !== undefined || view.otherArchives === undefined) return found;
       const patience = patienceIn(view, use, signal);
       const failures: OtherArchiveError[] = [];
-      const other = await nearest(deps, clientsIn(view, deps), { timestamp, url, use }, patience, failures);
+      const other = await nearest(
+        deps,
+        clientsIn(view, deps),
+        { timestamp, url, use, outcomes: view.outcomes },
+        patience,
+        failures,
+      );
       if (other === undefined && view.otherArchives === "named" && failures[0] !== undefined) throw failures[0];
       return other;
     },
@@ -121,6 +130,10 @@ async function nearest(
   const found = await Promise.all(
     archives.map((one) => unlessFailed(candidates(deps, one, wanted, forLookups), failures)),
   );
+  noteOutcomes(
+    asked.outcomes,
+    archives.map(({ address }, at) => ({ nodeId: address.id, hasAnswered: found[at] !== undefined })),
+  );
   const failed = new Set<ArchiveClient>();
   for (const { archive, capture } of bestFirst(
     found.flatMap((some) => some ?? []),
@@ -129,6 +142,7 @@ async function nearest(
     if (failed.has(archive)) continue;
     const opened = await unlessFailed(openIfShown(deps, archive, capture, patience), failures);
     if (opened) return opened;
+    noteOutcomes(asked.outcomes, [{ nodeId: archive.address.id, hasAnswered: opened === false }]);
     // After other errors than that of one damaged or blocked capture, a second try would only double the wait.
     if (opened === undefined && !["FAILED", "REFUSED"].includes(failures.at(-1)?.code ?? "")) failed.add(archive);
   }

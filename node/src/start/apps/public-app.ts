@@ -226,8 +226,8 @@ export function captureOptions(
   options: Omit<PublicAppOptions, "listener">,
   captures: SharedCaptureService = options.mementos,
 ) {
-  const { services, mementos, federated, access, callerOf, logins, untrusted } = options;
-  const sources = { access, services, captures, mementos, federated, nodeId: options.nodeId };
+  const { services, mementos, federated, access, callerOf, logins, untrusted, nodeId, peerName = shortId } = options;
+  const sources = { access, services, captures, mementos, federated, nodeId, peerName };
   const readerFor: ReaderFor = (caller) => new Reader(sources, caller);
   const { pages, settings } = services;
   return {

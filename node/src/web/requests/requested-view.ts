@@ -4,6 +4,7 @@ import type { FastifyRequest } from "fastify";
 import type { AccessPolicy } from "../../archive/access.ts";
 import type { ReaderFor, ViewReader } from "../../archive/reader.ts";
 import { FORWARDED_LOOKUP_HEADER, PEER_ARCHIVES } from "../../contract/collections/replay-path.ts";
+import { rememberView } from "../responses/missing-archives.ts";
 import { whileAllowed } from "../responses/running-permission.ts";
 import type { CallerOf } from "./authenticate.ts";
 import type { SiteHosts } from "./site-request.ts";
@@ -35,6 +36,7 @@ export function requestedView(
   const { access, callerOf } = options;
   const reader = options.readerFor(callerOf(request));
   const view = typeof name === "string" ? reader.view(name) : reader.collections(name);
+  rememberView(request, view);
   whileAllowed(request, { access, callerOf, collections: view.collections, hasNewRestriction: view.hasNewRestriction });
   if (!view.mayAskOtherArchives) return view;
   const isForwarded = request.headers[FORWARDED_LOOKUP_HEADER] !== undefined;

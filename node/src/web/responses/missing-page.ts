@@ -6,18 +6,17 @@ import { linkTo } from "../links.ts";
 import { languageOf } from "../requests/language.ts";
 import { Html, html } from "../ui/html.ts";
 import { LANGUAGE_ATTRIBUTES, type Language } from "../ui/language.ts";
+import { isIncomplete, missingNotice, type WithMissing } from "../ui/missing-archives.ts";
 import { calendarPath } from "../ui/paths.ts";
-import { PROBLEM_TEXTS, searchOffer } from "../ui/problem-page.ts";
+import { missingHeadings, PROBLEM_TEXTS, searchOffer } from "../ui/problem-page.ts";
 
-export interface MissingPage {
+export interface MissingPage extends WithMissing {
   readonly collection: string;
   /** 1 to 14 digits. */
   readonly timestamp: string;
   readonly url: string;
   /** What precedes the paths of the archive's own pages. */
   readonly archive: string;
-  /** A holder of the collection did not answer. */
-  readonly isIncomplete?: boolean;
   /** The view in which the reader can look next. */
   readonly wider: string | undefined;
 }
@@ -39,7 +38,8 @@ export function sendMissingPage(reply: FastifyReply, missing: Omit<MissingPage, 
 }
 
 export function missingPage(page: MissingPage, language: Language): string {
-  const { collection, timestamp, url, archive, isIncomplete, wider } = page;
+  const { collection, timestamp, url, archive, missing, wider } = page;
+  const { title, heading } = missingHeadings(page, language);
   const t = PROBLEM_TEXTS[language].notArchived;
   const elsewhere = wider && archive + archivedPath(wider, `${timestamp}mp_`, url);
   // After a restricted redirect, the toolbar is still in the view of all archives, and would look the address up there.
@@ -49,12 +49,12 @@ export function missingPage(page: MissingPage, language: Language): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark">
-<title>${t.title}</title>
+<title>${title}</title>
 <style>html{background:Canvas}body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <body data-page="${JSON.stringify({ url, timestamp })}">
-<h1>${t.heading}</h1>
-<p>${isViewOfArchives(collection) ? t.nowhere(html`<b>${url}</b>`) : t.notHere(html`<b>${url}</b>`)}</p>
-${isIncomplete ? html`<p>${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined}${searchOffer(page, language)}
+<h1>${heading}</h1>
+<p>${isViewOfArchives(collection) || isIncomplete(page) ? t.nowhere(html`<b>${url}</b>`) : t.notHere(html`<b>${url}</b>`)}</p>
+${missingNotice({ missing }, language)}${searchOffer(page, language)}
 <p><a href="${archive}${calendarPath(collection, url)}" target="_blank">${t.captures}</a></p>${elsewhere && html`\n<p><a href="${elsewhere}">${t.everywhere}</a></p>`}
 ${report}
 </html>

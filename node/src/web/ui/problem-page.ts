@@ -7,12 +7,13 @@ import { FORMATS } from "./formats.ts";
 import { type Html, html } from "./html.ts";
 import { inEnglish, type Language } from "./language.ts";
 import { pageOf } from "./layout.ts";
+import { isIncomplete, missingNotice, type WithMissing } from "./missing-archives.ts";
 import { calendarPath, viewLink } from "./paths.ts";
 import { searchInPlaceOf } from "./site-search.ts";
 
 export const PROBLEM_TEXTS = catalog("errorPages");
 
-export interface ProblemPage {
+export interface ProblemPage extends WithMissing {
   readonly code: string;
   readonly status: number;
   /** In English, as in the API. */
@@ -29,8 +30,8 @@ export function problemPage(problem: ProblemPage, language: Language): string {
   const { title, advice } = t.kinds[kind];
   const login = html`<a href="/login?next=${encodeURIComponent(problem.path)}">${t.logIn}</a>`;
   // These details are written for API clients.
-  const hasDetail = kind !== "login" && kind !== "repeated" && problem.code !== "not-found";
-  const main = html`<h1>${title}</h1><p>${advice}</p>
+  const hasDetail = kind !== "login" && kind !== "repeated" && kind !== "unanswered" && problem.code !== "not-found";
+  const main = html`<h1>${title}</h1><p>${advice}</p>${missingNotice(problem, language)}
 ${hasDetail ? html`<p>${t.details} ${inEnglish(problem.detail)}</p>` : undefined}
 <p class="actions">${kind === "login" ? login : undefined}<a href="/">${t.home}</a></p>
 <p class="facts">${t.requestId(problem.requestId)}</p>`;
@@ -49,7 +50,8 @@ const KIND_BY_CODE: Readonly<Record<string, Kind>> = {
   overloaded: "busy",
 };
 
-const kindOf = ({ code, status }: ProblemPage): Kind => KIND_BY_CODE[code] ?? kindByStatus(status);
+const kindOf = (problem: ProblemPage): Kind =>
+  isIncomplete(problem) ? "unanswered" : (KIND_BY_CODE[problem.code] ?? kindByStatus(problem.status));
 
 function kindByStatus(status: number): Kind {
   if (status === 429) return "busy";
@@ -59,9 +61,7 @@ function kindByStatus(status: number): Kind {
   return status >= 500 ? "failed" : "invalid";
 }
 
-export interface NotArchivedPage {
-  /** A holder of the collection did not answer. */
-  readonly isIncomplete?: boolean;
+export interface NotArchivedPage extends WithMissing {
   readonly collection: string;
   readonly url: string;
   /** Other collections that have the URL. */
@@ -74,11 +74,10 @@ export interface NotArchivedPage {
   readonly wider?: string | undefined;
 }
 
-export function notArchivedPage(
-  { collection, url, elsewhere, embargoDays, isIncomplete, archives = [], wider }: NotArchivedPage,
-  language: Language,
-): string {
+export function notArchivedPage(page: NotArchivedPage, language: Language): string {
+  const { collection, url, elsewhere, embargoDays, archives = [], wider } = page;
   const t = PROBLEM_TEXTS[language].notArchived;
+  const { title, heading } = missingHeadings(page, language);
   const { host = "", protocol = "" } = URL.parse(url) ?? {};
   const links = [
     ...elsewhere.map((name) => html`<a href="${calendarPath(name, url)}">${t.elsewhere(name)}</a>`),
@@ -90,11 +89,20 @@ export function notArchivedPage(
     // Other schemes, such as `javascript:`, must not become links.
     /^https?:$/.test(protocol) ? html`<a href="${url}" rel="noreferrer nofollow">${t.live}</a>` : undefined,
   ];
-  const main = html`<h1>${t.heading}</h1>
-<p>${t.text(urlText(url), placeName(collection, archives, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
-${holdersNotice(isIncomplete, language)}${searchOffer({ collection, url }, language)}
+  const main = html`<h1>${heading}</h1>
+<p>${t.text(urlText(url), placeName(page, language))}${embargoDays === undefined ? "" : ` ${t.embargo(embargoDays)}`}</p>
+${missingNotice(page, language)}${searchOffer({ collection, url }, language)}
 <ul>${links.map((link) => link && html`<li>${link}</li>`)}</ul>`;
-  return pageOf({ language, title: t.title, main, query: url });
+  return pageOf({ language, title, main, query: url });
+}
+
+export function missingHeadings(
+  page: WithMissing,
+  language: Language,
+): { readonly title: string; readonly heading: string } {
+  const { notArchived, kinds } = PROBLEM_TEXTS[language];
+  const { title } = kinds.unanswered;
+  return isIncomplete(page) ? { title, heading: title } : notArchived;
 }
 
 /**
@@ -114,15 +122,14 @@ export function searchOffer(
 <p><a id="site-search" href="${page.archive}${search.path}" rel="nofollow"${target}><b>${t.search(search.host)}</b></a></p>`;
 }
 
-/** The name of the Memento or CDX archive that a view stands for, or else a link to the view. */
-export function placeName(collection: string, archives: readonly ShownArchive[], language: Language): Html {
-  const named = archives.find(({ view }) => view === collection);
-  return named === undefined ? viewLink(collection, language) : html`<bdi>${named.name}</bdi>`;
-}
-
-/** For pages of a divided mirror. @param isIncomplete - whether one of its other holders did not answer */
-export function holdersNotice(isIncomplete: boolean | undefined, language: Language): Html | undefined {
-  return isIncomplete ? html`<p class="notice" role="status">${PROBLEM_TEXTS[language].holdersMissing}</p>` : undefined;
+/** Where captures were sought: the Memento or CDX archive that a view stands for, or else a link to the view. */
+export function placeName(
+  page: Pick<NotArchivedPage, "collection" | "archives" | "missing">,
+  language: Language,
+): Html {
+  if (isIncomplete(page)) return html`${PROBLEM_TEXTS[language].answered}`;
+  const named = page.archives?.find(({ view }) => view === page.collection);
+  return named === undefined ? viewLink(page.collection, language) : html`<bdi>${named.name}</bdi>`;
 }
 
 /** @param withdrawnAt - RFC 3339; `undefined` if it is unknown */

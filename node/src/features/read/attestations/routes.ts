@@ -14,6 +14,8 @@ import { languageOf } from "../../../web/requests/language.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal, requestSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
+import { HttpProblem } from "../../../web/responses/problem.ts";
 import { confirmWith } from "../../../web/responses/running-permission.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
@@ -86,6 +88,8 @@ export const attestationRoutes = onPrimary<FeatureNeeds>(async (app, options) =>
 });
 
 function sendUnknown(reply: FastifyReply, query: Query, found: Unknown, { peerName }: FeatureNeeds): FastifyReply {
+  if (found.kind === "absent" && reportArchives(reply).length > 0)
+    throw new HttpProblem("capture-unknown", "this capture is in none of the archives that responded");
   if (found.kind !== "elsewhere")
     return sendPage(reply.code(found.kind === "absent" ? 404 : 503), (language) => unknownPage(found.kind, language));
   const asked = { ...query, timestamp: query.time };

@@ -6,13 +6,13 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
-import { calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
-import { holdersNotice } from "../../../web/ui/problem-page.ts";
+import { missingNotice, type WithMissing } from "../../../web/ui/missing-archives.ts";
+import { calendarPath, pagePath, searchPath, viewLink } from "../../../web/ui/paths.ts";
 import type { ListedAddress, ListPlace } from "./listed-addresses.ts";
 
 const TEXTS = catalog("addresses");
 
-export interface AddressesPage extends ListPlace {
+export interface AddressesPage extends ListPlace, WithMissing {
   readonly collection: string;
   /** Ends with `*`. */
   readonly prefix: string;
@@ -21,8 +21,8 @@ export interface AddressesPage extends ListPlace {
   readonly next: ListPlace | undefined;
   /** Set if the list ends because no more than this many captures are read. */
   readonly endsAfter?: number;
-  /** A holder of the collection did not answer. */
-  readonly isIncomplete?: boolean;
+  /** The view includes peers, but they list no addresses. */
+  readonly isOwnOnly?: boolean;
   /** Only pages, without their images, styles and scripts. */
   readonly isPagesOnly: boolean;
 }
@@ -35,12 +35,17 @@ export function addressesPage(page: AddressesPage, language: Language): string {
     ? html`<a href="${path}?show=all">${t.showAll}</a>`
     : html`<a href="${path}">${t.showPages}</a>`;
   const main = html`<h1>${t.heading(urlText(prefix.replace(/\*$/, "")))}</h1>
-<p class="actions">${viewLink(collection, language)}${toggle}</p>
-${holdersNotice(page.isIncomplete, language)}
+<p class="actions">${page.isOwnOnly ? undefined : viewLink(collection, language)}${toggle}</p>
+${missingNotice(page, language)}${page.isOwnOnly ? ownOnlyNotice(prefix, language) : undefined}
 ${page.endsAfter === undefined ? undefined : html`<p class="notice">${t.endsAfter(FORMATS[language].number(page.endsAfter))}</p>`}
 ${addresses.length === 0 ? html`<p class="empty">${t.empty}</p>` : addressTable(page, language)}
 ${paging(page, path, language)}`;
   return pageOf({ language, title: prefix, main, query: "" });
+}
+
+function ownOnlyNotice(prefix: string, language: Language): Html {
+  const t = TEXTS[language];
+  return html`<p class="notice">${t.ownOnly} <a href="${searchPath({ q: prefix })}" rel="nofollow">${t.searchAll}</a></p>`;
 }
 
 function addressTable({ collection, addresses }: AddressesPage, language: Language): Html {

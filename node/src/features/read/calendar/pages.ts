@@ -10,8 +10,9 @@ import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
+import { missingNotice, type WithMissing } from "../../../web/ui/missing-archives.ts";
 import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../../web/ui/paths.ts";
-import { holdersNotice, placeName } from "../../../web/ui/problem-page.ts";
+import { placeName } from "../../../web/ui/problem-page.ts";
 import { tagList, tagsPath } from "../../curate/tags/pages.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
 import { COMPARE_TEXTS, pendingNote, phraseForm, shareBar, shareText } from "../compare/compare-items.ts";
@@ -24,15 +25,13 @@ const TEXTS = catalog("calendar");
 /** What Memento and CDX archives have contributed. */
 export interface OtherArchivesPart {
   readonly archives: readonly ShownArchive[];
-  readonly unanswered: readonly ShownArchive[];
-  readonly refusing: readonly ShownArchive[];
   /** Those with more captures than are shown. */
   readonly shortened: readonly ShownArchive[];
   /** The views that show their captures, by timestamp. */
   readonly views: ReadonlyMap<string, string>;
 }
 
-export interface CalendarPage {
+export interface CalendarPage extends WithMissing {
   readonly others?: OtherArchivesPart | undefined;
   readonly collection: string;
   readonly url: string;
@@ -40,8 +39,8 @@ export interface CalendarPage {
   readonly timestamps: CaptureTimes;
   /** There are more than could be read. */
   readonly isCut: boolean;
-  /** A holder of the collection did not answer. */
-  readonly isIncomplete?: boolean;
+  /** The view that also has the captures of other archives. */
+  readonly wider?: string | undefined;
   /** 4 digits for a year, 8 for a day. */
   readonly period: string;
   /** The page's tags in this collection. */
@@ -67,14 +66,16 @@ export function calendarPage(page: CalendarPage, language: Language): string {
       ? html`<a href="${COMPARE_PATH}?${String(new URLSearchParams({ collection, url }))}" rel="nofollow">${t.compare}</a>`
       : undefined,
     html`<a href="${calendarPath(collection, folderOf(url))}">${t.siblings}</a>`,
+    page.wider &&
+      html`<a href="${calendarPath(page.wider, url)}" rel="nofollow">${COMPARE_TEXTS[language].otherArchives}</a>`,
     watchLink({ url, collection: [collection] }, language),
     page.isWritable ? html`<a href="${tagsPath(collection, { url })}">${t.editTags}</a>` : undefined,
     page.isManageable ? html`<a href="${withdrawnPagesPath(collection, url)}">${t.withdraw}</a>` : undefined,
   ];
   const main = html`<h1 class="calendar-title">${t.heading(urlText(url))}</h1>
 <p>${summary(page, language)}</p>
-${holdersNotice(page.isIncomplete, language)}
-${otherArchivesNotices(page, language)}
+${missingNotice(page, language)}
+${shortenedNotices(page, language)}
 ${tagList(collection, page.tags, language)}
 <p class="actions">${links}</p>
 ${hasSeveral ? phraseForm(page, "", language) : undefined}
@@ -119,27 +120,20 @@ function capturePath({ collection, others }: CalendarPage, timestamp: string, ur
   return pagePath(others?.views.get(timestamp) ?? collection, timestamp, url);
 }
 
-function otherArchivesNotices({ others, url }: CalendarPage, language: Language): readonly Html[] {
-  const t = TEXTS[language];
-  const notices = (archives: readonly ShownArchive[] = [], text: (archive: Html) => Html) =>
-    archives.map(({ name, view }) => {
-      const link = html`<a href="${calendarPath(view, url)}"><bdi>${name}</bdi></a>`;
-      return html`<p class="notice" role="status">${text(link)}</p>`;
-    });
-  return [
-    ...notices(others?.unanswered, t.unanswered),
-    ...notices(others?.refusing, t.refusing),
-    ...notices(others?.shortened, t.shortened),
-  ];
+function shortenedNotices({ others, url }: CalendarPage, language: Language): readonly Html[] {
+  return (others?.shortened ?? []).map(({ name, view }) => {
+    const link = html`<a href="${calendarPath(view, url)}"><bdi>${name}</bdi></a>`;
+    return html`<p class="notice" role="status">${TEXTS[language].shortened(link)}</p>`;
+  });
 }
 
-function summary({ collection, timestamps, isCut, others }: CalendarPage, language: Language): Html {
+function summary({ collection, timestamps, isCut, others, missing }: CalendarPage, language: Language): Html {
   const t = TEXTS[language];
   const { date } = FORMATS[language];
   const first = timestamps.at(0) ?? "";
   const last = timestamps.at(-1) ?? "";
   const captures = isCut ? t.moreThan(t.captures(timestamps.length)) : t.captures(timestamps.length);
-  const place = placeName(collection, others?.archives ?? [], language);
+  const place = placeName({ collection, archives: others?.archives ?? [], missing }, language);
   if (first.slice(0, 8) === last.slice(0, 8)) return t.onDay(captures, place, date(first));
   return t.between(captures, place, date(first), date(last));
 }

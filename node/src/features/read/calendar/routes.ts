@@ -1,11 +1,13 @@
 /** Shows the captures of a URL in a calendar, or lists all URLs with a prefix if it ends with `*`. */
 
 import type { FastifyReply } from "fastify";
+import { withoutTracking } from "../../../archive/captures/tracking-parameters.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { CaptureSearch } from "../../../archive/services/raw-capture-service.ts";
 import type { ListedCapture } from "../../../model/captures/listed-captures.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
+import { widerView } from "../../../web/responses/restricted-page.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { sendNotArchived } from "../replay/not-archived.ts";
@@ -50,7 +52,12 @@ export async function sendCaptures(
   const start = Buffer.from(encoded, "base64url").toString();
   const choice = { isPagesOnly: all === undefined, start, offset: Number(from) };
   const found = await listAddresses(view, prefix, choice, signal);
-  const listed = { collection: view.name, prefix, isIncomplete: reportHolders(reply, view) };
+  const listed = {
+    collection: view.name,
+    prefix,
+    missing: reportArchives(reply, view),
+    isOwnOnly: view.audience !== undefined,
+  };
   return sendPage(reply, (language) => addressesPage({ ...listed, ...choice, ...found }, language));
 }
 
@@ -66,6 +73,9 @@ async function sendCalendar(
       : await listAll(view, url, options, signal);
   const { timestamps, isCut, others } = found;
   const latest = timestamps.at(-1);
+  // Replay shows that page too.
+  if (latest === undefined && withoutTracking(url) !== url)
+    return sendCalendar(reply, { view, url: withoutTracking(url), asked }, options, signal);
   if (latest === undefined) return sendNotArchived(reply, { view, url }, options, signal);
   const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
   const listedPeriod = timestamps.length <= FEW && period.length === 4 ? "" : period;
@@ -84,8 +94,8 @@ async function sendCalendar(
     isWritable: access.isWritable(callerOf(reply.request), view.name),
     isManageable: access.isManageable(callerOf(reply.request), view.name),
   };
-  const isIncomplete = reportHolders(reply, view);
-  const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, isIncomplete, others };
+  const [missing, wider] = [reportArchives(reply, view), view.spansArchives ? undefined : widerView(view)];
+  const shown = { collection: view.name, url: recorded, timestamps, isCut, period, listed, missing, wider, others };
   return sendPage(reply, (language) => calendarPage({ ...shown, ...own, listedPeriod, changes }, language));
 }
 
@@ -133,8 +143,6 @@ async function listAll(
   const archives = view.otherArchives();
   const others = {
     archives,
-    unanswered: archives.filter(({ id }) => outcomes.get(id)?.hasAnswered === false && !outcomes.get(id)?.hasRefused),
-    refusing: archives.filter(({ id }) => outcomes.get(id)?.hasRefused === true),
     shortened: archives.filter(({ id, view: own }) => outcomes.get(id)?.hasMore === true && own !== view.name),
     views: new Map(
       captures.flatMap(({ timestamp, otherArchive }) => (otherArchive ? [[timestamp, otherArchive.view]] : [])),

@@ -13,7 +13,7 @@ import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { ownNameFor } from "../../../web/requests/public-names.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
 import { sendHeadOnly, sendText } from "../../../web/responses/stream-reply.ts";
 
@@ -80,5 +80,5 @@ async function sendCdx(reply: FastifyReply, view: ViewReader, result: CdxRespons
   // The formats have no place for a note, and the header is sent before the number of rows is known.
   if (result.maxRows !== undefined) reply.header("results-limit", result.maxRows);
   if (reply.request.method === "HEAD") return sendHeadOnly(reply);
-  return sendText(reply, result.lines, () => void reportHolders(reply, view));
+  return sendText(reply, result.lines, () => void reportArchives(reply, view));
 }

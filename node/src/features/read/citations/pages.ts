@@ -8,7 +8,9 @@ import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { isIncomplete, missingNotice, type WithMissing } from "../../../web/ui/missing-archives.ts";
 import { aboutPath, CITE_PATH, calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
+import { PROBLEM_TEXTS } from "../../../web/ui/problem-page.ts";
 import type { Citation } from "./link.ts";
 import type { Copy, Resolution } from "./resolve.ts";
 
@@ -88,19 +90,23 @@ function declaredHint({ authors, published }: References, language: Language): H
   return html`<p class="hint">${CITATION_TEXTS[language].declared(names, published)}</p>`;
 }
 
-export function unresolvedPage(page: UnresolvedPage, language: Language): string {
+export function unresolvedPage(page: UnresolvedPage & WithMissing, language: Language): string {
   const t = CITATION_TEXTS[language];
-  const { asked, kind, others, peerCount, unaskedCount = 0 } = page;
-  const { title, text } = t.problems[kind === "absent" && asked.digest === undefined ? "notCitable" : kind];
+  const { asked, kind, others, peerCount } = page;
+  const { unanswered } = PROBLEM_TEXTS[language].kinds;
+  const absent = isIncomplete(page)
+    ? { ...unanswered, text: unanswered.advice }
+    : t.problems[asked.digest === undefined ? "notCitable" : "absent"];
+  const { title, text } = kind === "absent" ? absent : t.problems[kind];
   const other = (copy: Copy) => html`<section class="box"><h3>${t.others[differenceOf(copy, asked)]}</h3>
 ${copyFacts(copy, page, language)}
 ${openLink(copy, kind === "unconfirmed" ? t.open : t.openOther, language)}</section>`;
   const main = html`<h1>${title}</h1>
-${errorNotice(text)}
+${errorNotice(text)}${missingNotice(page, language)}
 <h2>${asked.digest === undefined ? t.requested : t.citedTitle}</h2>
 <div class="box">${facts(asked, [], language)}</div>
 ${others.length === 0 ? undefined : html`<h2>${t.instead}</h2>${others.map(other)}`}
-${peerCount === undefined ? undefined : html`<p>${t.searched(peerCount)} ${unaskedCount > 0 ? `${t.unasked(unaskedCount)} ` : undefined}${t.elsewhere}</p>`}
+${peerCount === undefined ? undefined : html`<p>${t.searched(peerCount)} ${t.elsewhere}</p>`}
 <p class="actions"><a href="${calendarPath(ALL_ARCHIVES, asked.url)}" rel="nofollow">${t.allCaptures}</a> <a href="${CITE_PATH}">${t.pasteTitle}</a></p>`;
   return framed(title, main, language);
 }

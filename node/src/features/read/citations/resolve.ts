@@ -38,8 +38,6 @@ export type Resolution =
       readonly others: readonly Copy[];
       /** Number of peers that answered; absent: they were not searched. */
       readonly peerCount?: number;
-      /** Peers that a limit has left out. */
-      readonly unaskedCount?: number;
     };
 
 export interface Lookup {
@@ -71,13 +69,12 @@ export async function findShown(lookup: Lookup, view: ViewReader, wanted: Wanted
 export async function resolveCitation(lookup: Lookup, all: ViewReader, cited: Citation): Promise<Resolution> {
   const known = await resolveAmongTrusted(lookup, all, cited);
   if (known.kind !== "absent" && known.kind !== "unreadable") return known;
-  const { copy, isUnreadable, peerCount, unaskedCount } = await readAtMembers(lookup, all, cited);
+  const { copy, isUnreadable, peerCount } = await readAtMembers(lookup, all, cited);
   return {
     ...(copy === undefined
       ? { ...known, kind: isUnreadable ? "unreadable" : known.kind }
       : { kind: "unconfirmed", others: [copy] }),
     peerCount: (known.peerCount ?? 0) + peerCount,
-    unaskedCount: (known.unaskedCount ?? 0) + unaskedCount,
   };
 }
 
@@ -220,7 +217,7 @@ async function listAtPeers(
     // The list names only one of the peers that claim the same digest, and its copy may be damaged.
     others: holders.size === 0 ? [] : answered.filter((nodeId) => !holders.has(nodeId)),
     viewOf: (nodeId: string) => peers.narrowed({ peers: { kind, nodeId } }),
-    counts: { peerCount: answered.length, unaskedCount: archives.filter(({ isUnasked }) => isUnasked).length },
+    counts: { peerCount: answered.length },
   };
 }
 

@@ -12,6 +12,7 @@ import { languageOf } from "../../../web/requests/language.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView } from "../../../web/requests/requested-view.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
@@ -89,7 +90,8 @@ function sendResolution(
   const names = { peerName, collectionOf };
   const language = languageOf(reply.request);
   if (found.kind !== "found") {
-    return sendPage(reply.code(STATUS[found.kind]), unresolvedPage({ asked, ...found, ...names }, language));
+    const page = { asked, ...found, ...names, missing: reportArchives(reply) };
+    return sendPage(reply.code(STATUS[found.kind]), unresolvedPage(page, language));
   }
   const { copy } = found;
   const path = citationPath(copy);

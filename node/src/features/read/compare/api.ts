@@ -1,4 +1,5 @@
 /** `GET /api/v1/collections/{collection}/compare` and `…/text-changes`: how the text of a page changed. */
+
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type, { type Static } from "typebox";
 import type {
@@ -13,6 +14,7 @@ import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { redirectOf } from "../../../replay/texts/redirects.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { CollectionName, ProblemReplies } from "../../../web/responses/schemas.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { chosenPair, compareTexts, statusChangeIn } from "./comparison.ts";
@@ -116,13 +118,14 @@ export const compareRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
         response: { 200: CompareReply, ...ProblemReplies },
       },
     },
-    async (request) => {
+    async (request, reply) => {
       const { query, params } = request;
       const around = query.after ?? LATEST;
       const found = await pageCaptures(request, { ...query, ...params, around, budgetMs: BUDGET_MS }, options);
       const pair = await chosenPair(found, query);
       const compared = await compareTexts(found, pair, options);
       const status = statusChangeIn(found, pair);
+      reportArchives(reply, found.view);
       const side = (name: keyof typeof pair) => {
         const redirect = "redirects" in compared ? compared.redirects[name] : undefined;
         return { ...captureJson(pair[name]), ...(redirect && { redirect }) };
@@ -159,7 +162,7 @@ export const compareRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
     async (request) => {
       const { from = "", phrase } = request.query;
       const asked = { ...request.query, ...request.params, around: from, budgetMs: BUDGET_MS };
-      const { history, isIncomplete, later } = await pageCaptures(request, asked, options);
+      const { view, history, isCut, later } = await pageCaptures(request, asked, options);
       const wanted = [...history.captures.entries()].filter(([, { timestamp }]) => timestamp >= from);
       const captures: Static<typeof ListedChange>[] = [];
       for (const [at, capture] of wanted.slice(0, MAX_LISTED)) {
@@ -170,7 +173,8 @@ export const compareRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = as
         .map(({ capture }) => capture)
         .filter((one) => isRedirect(one) && one.timestamp >= from && (next === undefined || one.timestamp < next))
         .map((one) => ({ ...captureJson(one), ...(one.redirect && { redirect: redirectOf(one) ?? one.redirect }) }));
-      return { captures, ...(redirects.length > 0 && { redirects }), ...(next && { next }), complete: !isIncomplete };
+      const complete = !isCut && view.missingArchives().length === 0;
+      return { captures, ...(redirects.length > 0 && { redirects }), ...(next && { next }), complete };
     },
   );
 };

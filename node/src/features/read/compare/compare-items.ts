@@ -2,35 +2,36 @@
 
 import type { ChangeAmount } from "../../../archive/services/capture-text-service.ts";
 import type { ListedCapture } from "../../../archive/services/raw-capture-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
+import { missingNotice, type WithMissing } from "../../../web/ui/missing-archives.ts";
 import { calendarPath, PHRASE_PATH, pagePath } from "../../../web/ui/paths.ts";
 
 export const COMPARE_TEXTS = catalog("compare");
 
-export interface ShownPage {
+export interface ShownPage extends WithMissing {
   readonly collection: string;
   readonly url: string;
-  readonly isIncomplete: boolean;
-  /** The captures of other archives are included. */
-  readonly spansArchives: boolean;
+  /** There are more captures than were listed. */
+  readonly isCut: boolean;
+  /** The view that also has the captures of other archives. */
+  readonly wider: string | undefined;
   readonly peerName: (nodeId: string) => string;
 }
 
 /** @param pathIn - this page for another view */
 export function pageHeader(page: ShownPage, title: string, pathIn: (view: string) => string, language: Language): Html {
   const t = COMPARE_TEXTS[language];
-  const wider = page.spansArchives ? undefined : html`<a href="${pathIn(ALL_ARCHIVES)}">${t.otherArchives}</a>`;
+  const wider = page.wider && html`<a href="${pathIn(page.wider)}" rel="nofollow">${t.otherArchives}</a>`;
   const query = String(new URLSearchParams({ collection: page.collection, url: page.url }));
   const phrase = title === t.title ? html`<a href="${PHRASE_PATH}?${query}">${t.phrase.title}</a>` : undefined;
   return html`<h1>${title}</h1>
 <p class="actions"><b>${urlText(page.url)}</b><a href="${calendarPath(page.collection, page.url)}">${t.allCaptures}</a>${phrase}${wider}</p>
-${page.isIncomplete ? html`<p class="notice" role="status">${t.incomplete}</p>` : undefined}`;
+${missingNotice(page, language)}${page.isCut ? html`<p class="notice" role="status">${t.incomplete}</p>` : undefined}`;
 }
 
 export function capturePath(collection: string, { otherArchive, timestamp, url }: ListedCapture): string {

@@ -34,8 +34,8 @@ export interface PageCaptures {
   readonly history: TextHistory;
   /** Oldest first, one for each second in which the history has no capture. */
   readonly redirects: readonly ListedCapture[];
-  /** There are more captures than were listed, or an archive did not answer. */
-  readonly isIncomplete: boolean;
+  /** There are more captures than were listed. */
+  readonly isCut: boolean;
   /** Time of the first capture after those that were listed. */
   readonly later: string | undefined;
   readonly signal: AbortSignal;
@@ -60,7 +60,6 @@ export async function pageCaptures(
   const latest = history.captures.at(-1);
   if (latest === undefined) throw new HttpProblem("capture-unknown", "this URL has no captures to compare");
   const isCut = found.next !== undefined || earlier.length > 0;
-  const isIncomplete = isCut || found.archives.some(({ hasAnswered }) => !hasAnswered);
   const redirects = new Map(found.captures.filter(isRedirect).map((capture) => [capture.timestamp, capture]));
   for (const { timestamp } of history.captures) redirects.delete(timestamp);
   return {
@@ -68,7 +67,7 @@ export async function pageCaptures(
     url: latest.url,
     history,
     redirects: [...redirects.values()],
-    isIncomplete,
+    isCut,
     later: found.next,
     signal,
   };

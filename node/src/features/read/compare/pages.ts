@@ -62,7 +62,7 @@ function captureName({ timestamp, heldBy, status = 200 }: ListedCapture, page: S
   return [
     `${FORMATS[language].day(timestamp)}, ${clockOf(timestamp)} UTC`,
     ...(status >= 400 || isRedirect({ status }) ? [`HTTP ${status}`] : []),
-    ...(page.spansArchives || heldBy !== undefined ? [holder] : []),
+    ...(page.wider === undefined || heldBy !== undefined ? [holder] : []),
   ].join(" · ");
 }
 

@@ -8,6 +8,7 @@ import { MAX_PHRASE_CHARS } from "../../../model/search/text-words.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_VIEW_IN_QUERY } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
+import { widerView } from "../../../web/responses/restricted-page.ts";
 import { CollectionName } from "../../../web/responses/schemas.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
@@ -39,11 +40,12 @@ const BUDGET_MS = { choice: 5_000, phrase: 3_000, step: 10_000 } as const;
 const DECLARED = { ...PUBLIC_VIEW_IN_QUERY, ...COSTLY };
 
 export const comparePageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
-  const shownOf = ({ view, url, isIncomplete }: PageCaptures) => ({
+  const shownOf = ({ view, url, isCut }: PageCaptures) => ({
     collection: view.name,
     url,
-    isIncomplete,
-    spansArchives: view.spansArchives,
+    isCut,
+    missing: view.missingArchives(),
+    wider: view.spansArchives ? undefined : widerView(view),
     peerName: options.peerName,
   });
 

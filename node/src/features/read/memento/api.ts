@@ -21,7 +21,7 @@ import { PUBLIC_VIEW } from "../../../web/requests/declarations.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
 import { isDated, timeGateHeaders } from "../../../web/responses/capture-headers.ts";
-import { ARCHIVES_HEADER, coverageText, reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { ARCHIVES_HEADER, coverageText, reportArchives } from "../../../web/responses/missing-archives.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { allowCaching, describeChoice } from "../../../web/responses/replay-caching.ts";
 import { CollectionName, ProblemReplies, textReply } from "../../../web/responses/schemas.ts";
@@ -134,7 +134,7 @@ export async function redirectToNearest(
   const asked = request.headers["accept-datetime"];
   const signal = deadlineSignal(request, options.deadlineMs);
   const found = await view.nearest(wantedTime(asked), url, signal);
-  const isIncomplete = reportHolders(reply, view);
+  const isIncomplete = reportArchives(reply, view).length > 0;
   if (found === undefined) throw notHeld(view, isIncomplete);
   await found[Symbol.asyncDispose]();
   // Only Memento clients use these links, which may cost a request to each peer.
@@ -181,10 +181,10 @@ async function sendTimeMap(
   const { from, url } = listedPage(request.originalUrl, slashes);
   const signal = deadlineSignal(request, options.deadlineMs);
   const found = await view.listAll(url, { from, limit: LIST_ROWS }, signal);
-  const isIncomplete = reportHolders(reply, view);
-  const isComplete = found.archives.every(({ hasAnswered }) => hasAnswered);
-  // The Wayback Machine's empty list means that there is no capture.
-  if (found.captures.length === 0 && !(isWaybackJson && isComplete)) throw notHeld(view, isIncomplete);
+  const isComplete = reportArchives(reply, view).length === 0;
+  // The Wayback Machine's empty list means that there is no capture. An archive may stay away for days, which only the header says.
+  const isSettled = found.archives.every(({ hasAnswered, isAway }) => hasAnswered || isAway);
+  if (found.captures.length === 0 && !(isWaybackJson && isSettled)) throw notHeld(view, !isComplete);
   // Captures without a valid date cannot be listed in a TimeMap.
   const dated = found.captures.filter(({ timestamp }) => isDated(timestamp));
   const parts = {

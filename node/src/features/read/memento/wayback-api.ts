@@ -12,6 +12,7 @@ import { AVAILABILITY_PATH, originOf } from "../../../web/links.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { requestedView, type ViewOptions } from "../../../web/requests/requested-view.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { ProblemReplies } from "../../../web/responses/schemas.ts";
 
 /** Unknown parameters and invalid timestamps are ignored, as in the Wayback Machine. */
@@ -53,7 +54,7 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<ViewOptions> = as
         response: { 200: Reply, ...ProblemReplies },
       },
     },
-    async (request) => {
+    async (request, reply) => {
       const { url, timestamp } = request.query;
       const echoed = { url, ...(timestamp === "" ? {} : { timestamp }) };
       if (url === "") return { ...echoed, archived_snapshots: {} };
@@ -61,6 +62,7 @@ export const waybackAvailableRoutes: FastifyPluginAsyncTypebox<ViewOptions> = as
       const wanted = /^\d{1,14}$/.test(timestamp) ? timestamp : LATEST;
       const signal = deadlineSignal(request, deadlineMs);
       const nearest = await view.nearest(wanted, withScheme(url), signal);
+      reportArchives(reply, view);
       if (nearest === undefined) return { ...echoed, archived_snapshots: {} };
       await nearest[Symbol.asyncDispose]();
       // Programs replace dead links with the answer, so any working capture is better than an error.

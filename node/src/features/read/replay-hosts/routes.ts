@@ -30,7 +30,7 @@ import { type ShownSite, SITE_PATH } from "../../../web/requests/site-request.ts
 import { PRIVATE } from "../../../web/responses/cache-control.ts";
 import { bodyHeaders } from "../../../web/responses/capture-headers.ts";
 import { fitsHeader } from "../../../web/responses/header-budget.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { type MissingPage, missingPage } from "../../../web/responses/missing-page.ts";
 import { countPageView } from "../../../web/responses/page-views.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
@@ -279,8 +279,8 @@ async function sendPart(
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, ...outcomeOf(found) });
   if (found === undefined) {
-    const missing = { isIncomplete: reportHolders(reply, view), wider: widerView(view) };
-    return sendMissing(reply, { site, space, url, isPage }, missing);
+    const others = { missing: reportArchives(reply, view), wider: widerView(view) };
+    return sendMissing(reply, { site, space, url, isPage }, others);
   }
   const isFramed = space.isShared === true || isInnerFrame(request, space);
   countPageView(request, { collection, status: found.status, isPage: isOuterPage(request, space, isPage) }, options);
@@ -351,7 +351,7 @@ async function sendWithoutWorker(
 function sendMissing(
   reply: FastifyReply,
   { site, space, url, isPage }: ResourceRequest,
-  missing: Pick<MissingPage, "isIncomplete" | "wider">,
+  others: Pick<MissingPage, "missing" | "wider">,
 ): FastifyReply {
   reply.code(404);
   if (!isPage) return reply.send("");
@@ -359,9 +359,6 @@ function sendMissing(
   return reply
     .header("x-archive-orig-content-type", "text/html; charset=utf-8")
     .send(
-      missingPage(
-        { collection, timestamp, url, archive: archiveUrl(space, ""), ...missing },
-        languageOf(reply.request),
-      ),
+      missingPage({ collection, timestamp, url, archive: archiveUrl(space, ""), ...others }, languageOf(reply.request)),
     );
 }

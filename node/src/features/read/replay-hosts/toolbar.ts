@@ -31,7 +31,7 @@ export async function siteToolbar(
   return {
     name: byTag(appearance, appearance.name),
     color: appearance.color,
-    holder: view.otherArchives().find(({ id }) => id === capture.heldBy)?.name,
+    holder: view.nameOf(capture.heldBy),
     isFirst: beside !== undefined && beside.previous === undefined,
     isLast: beside !== undefined && beside.next === undefined,
     isTrial: isCompanionName(collection) || undefined,

@@ -45,7 +45,7 @@ import { requestedView, type ViewOptions } from "../../../web/requests/requested
 import { PRIVATE } from "../../../web/responses/cache-control.ts";
 import { type PathForm, replayHeaders, replayPolicy, type ShownAs } from "../../../web/responses/capture-headers.ts";
 import { fitsHeader } from "../../../web/responses/header-budget.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { sendMissingPage } from "../../../web/responses/missing-page.ts";
 import { countPageView } from "../../../web/responses/page-views.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
@@ -301,10 +301,10 @@ export async function sendCapture(
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, ...outcomeOf(found) });
-  const isIncomplete = reportHolders(reply, view);
+  const missing = reportArchives(reply, view);
   if (found === undefined) {
-    if (use !== "page") throw notFound(isIncomplete);
-    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view) });
+    if (use !== "page") throw notFound(missing.length > 0);
+    return sendMissingPage(reply, { collection, timestamp, url, missing, wider: widerView(view) });
   }
   if (await leavesView(request, found, { view, purpose }, options)) {
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);

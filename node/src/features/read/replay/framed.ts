@@ -13,7 +13,7 @@ import { findInView } from "../../../replay/lookup/find-requested-capture.ts";
 import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { isOtherUrl, substituteNotes } from "../../../replay/notice/notices.ts";
 import type { TicketHolder } from "../../../web/login/logins.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../../web/responses/restricted-page.ts";
 import { sendPage } from "../../../web/responses/send-page.ts";
@@ -54,7 +54,7 @@ export async function sendFramed(
   const neighbours = await neighboursOf(view, capture, signal);
   const working = await lastWorking(view, capture, signal);
   const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
-  const isIncomplete = reportHolders(reply, view);
+  const missing = reportArchives(reply, requested);
   const isToolbarOnly = reply.request.headers["archive-part"] === "toolbar";
   if (isToolbarOnly) reply.header("vary", "Archive-Part");
   const shown = {
@@ -67,7 +67,7 @@ export async function sendFramed(
     askedAt,
     notes: notesOn(capture),
     holder,
-    isIncomplete,
+    missing,
     isTruncated: isTruncated(capture),
     neighbours,
     workedAt: working?.timestamp,

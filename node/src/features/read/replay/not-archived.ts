@@ -5,7 +5,7 @@ import { surt } from "../../../archive/captures/surt.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import { DAY_SECONDS } from "../../../contract/time-units.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
-import { reportHolders } from "../../../web/responses/holder-coverage.ts";
+import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { widerView } from "../../../web/responses/restricted-page.ts";
 import { sendPage, wantsPage } from "../../../web/responses/send-page.ts";
@@ -18,8 +18,9 @@ export async function sendNotArchived(
   { access, callerOf, services }: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const isIncomplete = reportHolders(reply, view);
-  if (!wantsPage(reply.request)) throw new HttpProblem("capture-unknown", "this URL is not in the collection");
+  const missing = reportArchives(reply, view);
+  const where = missing.length > 0 ? "in none of the archives that responded" : "not in the collection";
+  if (!wantsPage(reply.request)) throw new HttpProblem("capture-unknown", `this URL is ${where}`);
   const withdrawn = services.withdrawnPages.noticeFor(view.collections, url);
   if (withdrawn !== undefined) {
     const withdrawnAt = withdrawn.isDateUnknown ? undefined : withdrawn.withdrawnAt;
@@ -49,6 +50,6 @@ export async function sendNotArchived(
   );
   const archives = view.otherArchives();
   const wider = widerView(view);
-  const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, isIncomplete, archives };
+  const shown = { collection: view.name, url, elsewhere: found.flat(), embargoDays, missing, archives };
   return sendPage(reply.code(404), (language) => notArchivedPage({ ...shown, wider }, language));
 }

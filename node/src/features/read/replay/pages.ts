@@ -10,6 +10,7 @@ import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Catalog, Language } from "../../../web/ui/language.ts";
 import { ARCHIVE_NAME, BRAND, documentOf } from "../../../web/ui/layout.ts";
+import { isIncomplete, missingText, type WithMissing } from "../../../web/ui/missing-archives.ts";
 import {
   aboutPath,
   COMPARE_PATH,
@@ -38,7 +39,7 @@ export interface SiteHost {
   readonly code?: string;
 }
 
-export interface ReplayPage {
+export interface ReplayPage extends WithMissing {
   readonly collection: string;
   /** Replaces the collection name in the URLs of the framed content. */
   readonly place?: string | undefined;
@@ -54,8 +55,6 @@ export interface ReplayPage {
   readonly notes?: Catalog<readonly string[]>;
   /** Name of the peer that has the capture; absent if this archive has it. */
   readonly holder?: string | undefined;
-  /** A holder of the collection did not answer. */
-  readonly isIncomplete?: boolean;
   /** Only the start of the body was captured. */
   readonly isTruncated?: boolean;
   /** It was captured with another query than that of `address`, or with its path in another case. */
@@ -125,7 +124,7 @@ function siteScript(url: string, { label, space, code }: SiteHost): Html {
 }
 
 function bar(page: ReplayPage, language: Language): Html {
-  const { collection, url, timestamp, holder, isIncomplete } = page;
+  const { collection, url, timestamp, holder } = page;
   const t = REPLAY_TEXTS[language];
   const query = String(new URLSearchParams({ collection, url }));
   return html`<header id="bar" data-collection="${collection}">${BRAND}
@@ -151,7 +150,7 @@ ${page.isOtherUrl ? html`<span role="status">${otherUrlNote(page, language)}</sp
 ${page.workedAt && html`<span role="status"><a href="${pagePath(collection, page.workedAt, url)}">${TOOLBAR_TEXTS[language].lastWorking}</a></span>`}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${page.notes?.[language].map((note) => html`<span role="status">${note}</span>`)}
-${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;
+${isIncomplete(page) ? html`<span role="status">${missingText(page, language)}</span>` : undefined}</header>`;
 }
 
 function otherUrlNote({ url, address }: ReplayPage, language: Language): string {

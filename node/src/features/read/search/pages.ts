@@ -1,6 +1,5 @@
 /** The page of search results: hits, filters and coverage. Pure. */
 
-import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import type {
   ArchiveReport,
   Facet,
@@ -17,11 +16,13 @@ import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, markedText } from "../../../web/ui/html.ts";
 import { inEnglish, type Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
+import { missingNotice } from "../../../web/ui/missing-archives.ts";
 import { calendarPath, pagePath, type SearchLink, searchPath } from "../../../web/ui/paths.ts";
 import { fileLink, type TaggedFile } from "../../curate/tags/pages.ts";
 import { searchExports } from "../exports/export-items.ts";
 import { missingSitesNotice, siteMatches } from "../site-list/match-items.ts";
 import { feedOf, watchLink } from "../watches/watch-items.ts";
+import type { AddressCaptures } from "./address-captures.ts";
 import {
   activeFilters,
   facetLinks,
@@ -39,14 +40,15 @@ import { yearChart } from "./year-chart-items.ts";
 /** Hits per page. */
 export const HITS = 20;
 
-export interface SearchPage extends Names {
+export interface SearchPage extends Names, AddressCaptures {
   readonly link: SearchLink;
   /** The same search in this archive. Absent if it names a collection that only peers have. */
   readonly watched: SearchLink | undefined;
   /** Absent for an invalid query; `refusal` then gives the reason. */
   readonly answer: FederatedResponse | undefined;
   readonly refusal?: string | undefined;
-  readonly addresses: readonly NamedCapture[];
+  /** As typed, if the query is the filter for the beginning of an address. */
+  readonly prefix?: string | undefined;
   readonly sites?: readonly MatchingSite[];
   readonly sitesIncomplete?: boolean;
   /** For a query that is a single tag. */
@@ -70,7 +72,7 @@ export function searchPage(page: SearchPage, language: Language): string {
   const { link, answer, refusal, addresses, files } = page;
   const hasResults = answer !== undefined && (answer.hits.length > 0 || addresses.length + files.length === 0);
   const main = html`<h1 class="unseen">${t.heading(link.q)}</h1>
-${addresses.length > 0 ? addressBox(page, language) : undefined}
+${addresses.length > 0 ? addressBox(page, language) : undefined}${missingNotice(page, language)}${prefixNotice(page, language)}
 ${files.length > 0 ? fileBox(page, language) : undefined}
 ${page.sites && siteMatches(page.sites, language)}${page.sitesIncomplete ? missingSitesNotice(language) : undefined}${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${hasResults ? results(page, answer, language) : undefined}
@@ -87,11 +89,18 @@ ${refusal === undefined && !hasResults ? html`<p class="facts">${page.watched &&
 
 function addressBox({ addresses, nameOf }: SearchPage, language: Language): Html {
   const t = TEXTS[language];
+  const { date } = FORMATS[language];
   const rows = addresses.map(
-    ({ collection, url, timestamp }) => html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a>
-<span class="facts">${t.lastCaptured(nameOf(collection), FORMATS[language].date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
+    ({ collection, url, timestamp, holder }) => html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a>
+<span class="facts">${holder === undefined ? t.lastCaptured(nameOf(collection), date(timestamp)) : t.lastCapturedAt(html`<bdi>${holder}</bdi>`, date(timestamp))} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
   );
   return html`<section class="box" aria-labelledby="held"><h2 id="held">${t.urlFound}</h2><ul class="plain">${rows}</ul></section>`;
+}
+
+function prefixNotice({ prefix }: SearchPage, language: Language): Html | undefined {
+  if (prefix === undefined) return undefined;
+  const t = TEXTS[language];
+  return html`<p>${t.prefix} <a href="${calendarPath(ALL_ARCHIVES, prefix)}" rel="nofollow">${t.listPrefix}</a></p>`;
 }
 
 function fileBox({ files, moreFiles, nameOf }: SearchPage, language: Language): Html {

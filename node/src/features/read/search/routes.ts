@@ -5,12 +5,10 @@ import Type from "typebox";
 import type { Facet, FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import type { Reader, Search } from "../../../archive/reader.ts";
-import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
 import { understoodQuery } from "../../../search/syntax/understood-query.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
-import { withScheme } from "../../../web/requests/archived-url.ts";
 import { PUBLIC_SEARCH } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
@@ -21,13 +19,14 @@ import { sendPage } from "../../../web/responses/send-page.ts";
 import { taggedFiles } from "../../curate/tags/tagged-files.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
+import { addressCaptures } from "./address-captures.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
+import { filterOfPrefix } from "./typed-address.ts";
 import { withoutYears, yearsIn } from "./year-filter-items.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
 const Query = Type.Object({ ...SearchQuery.properties, q: Type.String({ maxLength: 1024, default: "" }) });
-const ADDRESS = /^(?:https?:\/\/\S+|[\p{L}\p{N}-]+(?:\.[\p{L}\p{N}-]+)+(?::\d+)?(?:\/\S*)?)$/iu;
 /** A timeline of this width can show at most one capture per month. */
 const MONTH_DIGITS = "6";
 const TICKS = "1000";
@@ -36,21 +35,22 @@ const LISTED_FILES = 100;
 
 export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> = async (app, options) => {
   app.get("/search", pageRoute({ ...PUBLIC_SEARCH, ...COSTLY }, { querystring: Query }), async (request, reply) => {
-    const { collection, ...asked } = request.query;
+    const filter = filterOfPrefix(request.query.q);
+    const { collection, ...asked } = { ...request.query, q: filter ?? request.query.q };
     if (asked.q.trim() === "") return reply.redirect("/");
     const signal = deadlineSignal(request, options.deadlineMs);
     const reader = options.readerFor(options.callerOf(request));
-    const searchQuery = searchOf({ ...request.query, limit: HITS }, reader, request.id);
+    const searchQuery = searchOf({ ...request.query, q: asked.q, limit: HITS }, reader, request.id);
     const understood = understoodQuery(asked.q);
-    const [found, allYears, addresses, tagged, sites] = await Promise.all([
+    const [found, allYears, ofAddress, tagged, sites] = await Promise.all([
       runSearch(searchQuery, signal),
       unfilteredYears(searchQuery, understood.text, signal),
-      addressesOf(searchQuery, reader, signal),
+      addressCaptures(searchQuery, reader, signal),
       filesOf({ ...searchQuery, q: understood.text }, options.callerOf(request), options, signal),
       matchingSites(searchQuery, signal),
     ]);
     const captured = await timesOf(found.answer, reader, options.nodeId(), signal);
-    const shown = { ...found, refusal: addresses.length > 0 ? undefined : found.refusal };
+    const shown = { ...found, refusal: ofAddress.addresses.length > 0 ? undefined : found.refusal };
     if (shown.refusal !== undefined) reply.code(400);
     const page = {
       ...shown,
@@ -58,7 +58,8 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
       watched:
         searchQuery.elsewhere.length > 0 ? undefined : { ...asked, collection: collection && searchQuery.collections },
       exportRows: rowLimitOf(options.callerOf(request)),
-      addresses,
+      ...ofAddress,
+      prefix: filter && request.query.q.trim(),
       ...tagged,
       ...sites,
       captured,
@@ -96,28 +97,6 @@ async function unfilteredYears(
   if (yearsIn(understood).length === 0 || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
   const all = await search.run(signal, { q, offset: 0, limit: 1 }).catch(() => undefined);
   return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
-}
-
-async function addressesOf(
-  { q, collections }: Search,
-  reader: Reader,
-  signal: AbortSignal,
-): Promise<readonly NamedCapture[]> {
-  if (!ADDRESS.test(q.trim())) return [];
-  const query = {
-    url: withScheme(q.trim()),
-    matchType: "exact",
-    fields: "url,timestamp",
-    sort: "reverse",
-    limit: "1",
-  } as const;
-  const found = await Promise.all(
-    collections.map(async (collection) => {
-      const [latest] = await allCaptures(reader.local(collection), query, signal);
-      return latest === undefined ? [] : [{ collection, url: latest.url, timestamp: latest.timestamp }];
-    }),
-  );
-  return found.flat();
 }
 
 async function filesOf(

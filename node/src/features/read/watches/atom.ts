@@ -28,7 +28,7 @@ export function atomFeed(feed: Feed, language: Language): string {
 <feed xmlns="http://www.w3.org/2005/Atom" xml:lang="${tagOf(language)}">
 <id>${idOf([origin, feedPath(subject, "en")])}</id>
 <title>${title}</title>
-<subtitle>${[archiveName, ...limitsOf(feed, language)].join(" · ")}</subtitle>
+<subtitle>${[archiveName, TEXTS[language].ownOnly, ...limitsOf(feed, language)].join(" · ")}</subtitle>
 <author><name>${archiveName}</name></author>
 <updated>${updated.at(-1) ?? NEVER}</updated>
 <link rel="self" type="application/atom+xml" href="${origin + path}"/>

@@ -1,6 +1,7 @@
 /** The page that offers the feed of a page or a search, and shows its entries. Pure. */
+
 import type { Finding, Findings } from "../../../archive/services/watch-service.ts";
-import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
+import { ALL_ARCHIVES, PEER_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { COPY_SCRIPT, copyButton } from "../../../web/ui/copy-button.ts";
 import { urlText } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -8,6 +9,7 @@ import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { pageOf } from "../../../web/ui/layout.ts";
 import { calendarPath, searchPath } from "../../../web/ui/paths.ts";
+import { PROBLEM_TEXTS } from "../../../web/ui/problem-page.ts";
 import { COMPARE_TEXTS } from "../compare/compare-items.ts";
 import { findingBody, findingTitle, limitsOf } from "./finding-items.ts";
 import { findingPath, type Subject, subjectQuery, WATCH_FORM_PATH } from "./paths.ts";
@@ -34,12 +36,21 @@ export function feedPage(page: FeedPage, language: Language): string {
   const nothing = limits.length === 0 ? html`<p class="empty">${t.nothing[kind]}</p>` : undefined;
   const main = html`<h1>${t.heading[kind]}</h1>
 <p class="watched">${subjectLine(page, language)}</p>
+${ownOnly(page, language)}
 <div class="watch"><div class="watch-offers">${offers(page, feed.path, language)}</div>
 <section aria-labelledby="latest"><h2 id="latest">${t.latest[kind]}</h2>
 ${findings.length === 0 ? nothing : html`<ol class="findings">${findings.map(item)}</ol>`}
 ${limits.map((limit) => html`<p class="hint">${limit}</p>`)}
 ${kind === "page" ? html`<p class="hint">${COMPARE_TEXTS[language].notCompared}</p>` : undefined}</section></div>`;
   return pageOf({ language, title: feed.title, main, query: "", feed });
+}
+
+/** Addresses can be sensitive, so only a click asks other archives. */
+function ownOnly({ subject, isRestricted }: FeedPage, language: Language): Html {
+  const { url, q = "", from, to } = subject;
+  const path =
+    url === undefined ? searchPath({ q, from, to }) : calendarPath(isRestricted ? PEER_ARCHIVES : ALL_ARCHIVES, url);
+  return html`<p>${TEXTS[language].ownOnly} <a href="${path}" rel="nofollow">${PROBLEM_TEXTS[language].notArchived.everywhere}</a></p>`;
 }
 
 function subjectLine({ subject, titles }: FeedPage, language: Language): Html {

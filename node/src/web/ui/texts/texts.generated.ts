@@ -64,6 +64,8 @@ export interface Texts {
     readonly showPages: string;
     readonly endsAfter: (captures: string) => string;
     readonly empty: string;
+    readonly ownOnly: string;
+    readonly searchAll: string;
     readonly table: string;
     readonly captures: (captures: number) => string;
     readonly columns: {
@@ -394,8 +396,6 @@ export interface Texts {
       readonly content: string;
       readonly archive: string;
     };
-    readonly unanswered: (archive: Part) => Html;
-    readonly refusing: (archive: Part) => Html;
     readonly shortened: (archive: Part) => Html;
     readonly thisArchive: string;
     readonly unchanged: string;
@@ -833,7 +833,6 @@ export interface Texts {
       readonly unconfirmed: string;
       readonly redirect: string;
     };
-    readonly unasked: (peers: number) => string;
     readonly searched: (peers: number) => string;
     readonly elsewhere: string;
     readonly allCaptures: string;
@@ -1946,6 +1945,10 @@ export interface Texts {
         readonly title: string;
         readonly advice: string;
       };
+      readonly unanswered: {
+        readonly title: string;
+        readonly advice: string;
+      };
       readonly tooLarge: {
         readonly title: string;
         readonly advice: string;
@@ -1959,7 +1962,7 @@ export interface Texts {
         readonly advice: string;
       };
     };
-    readonly holdersMissing: string;
+    readonly answered: string;
     readonly notArchived: {
       readonly title: string;
       readonly heading: string;
@@ -3585,7 +3588,6 @@ export interface Texts {
     readonly previous: string;
     readonly next: string;
     readonly allCaptures: string;
-    readonly incomplete: string;
     readonly otherQuery: string;
     readonly withoutQuery: string;
     readonly truncated: string;
@@ -3693,6 +3695,9 @@ export interface Texts {
     readonly moreFiles: (files: number) => string;
     readonly urlFound: string;
     readonly lastCaptured: (collection: string, date: Part) => Html;
+    readonly lastCapturedAt: (archive: Part, date: Part) => Html;
+    readonly prefix: string;
+    readonly listPrefix: string;
     readonly allCaptures: string;
     readonly suggestion: (link: Part) => Html;
     readonly noMore: string;
@@ -4914,6 +4919,11 @@ export interface Texts {
     readonly inCatalog: string;
     readonly accept: string;
   };
+  readonly missingArchives: {
+    readonly silent: (archives: Part) => Html;
+    readonly others: string;
+    readonly refusing: (archive: Part) => Html;
+  };
   readonly unknownFiles: {
     readonly title: string;
     readonly none: string;
@@ -5032,6 +5042,7 @@ export interface Texts {
     readonly capture: (time: Part) => Html;
     readonly compare: string;
     readonly allCollections: string;
+    readonly ownOnly: string;
     readonly inCollections: (names: Part) => Html;
     readonly card: {
       readonly title: string;
