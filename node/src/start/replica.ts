@@ -98,7 +98,7 @@ export async function createReplica(loaded: Role, primaryUrl: string, logger: Lo
     primary: withSecrets(following.primary, { secrets, connection, credentials, logger }),
     restrictions: new PendingRestrictions({ ...following, files: dataFiles(dataDir) }),
     hideOrphans: async (signal) => {
-      for (const { name } of services.collectionList.all()) await services.pageFiles.hideOrphans(name, signal);
+      await Promise.all(services.collectionList.all().map(({ name }) => services.pageFiles.hideOrphans(name, signal)));
     },
     journal: reader?.journal ?? services.journal,
     monotonicMs: () => performance.now(),

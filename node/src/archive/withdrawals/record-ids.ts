@@ -95,16 +95,19 @@ export class RecordIds extends BackgroundTask {
     await this.doubtAll();
     while (!signal.aborted) {
       const changed = fileEvents.next;
+      const names = new Set(collections().map(({ name }) => name));
+      for (const known of [this.#failed, this.#incomplete])
+        for (const gone of known.difference(names)) known.delete(gone);
       // A long read holds up neither other collections, nor the doubt that a new file casts on its own.
-      for (const { name } of collections()) {
-        if (running.has(name)) await Promise.allSettled([this.#doubt(name, signal)]);
-        else
-          running.set(
-            name,
-            this.#learnOrLog(name, signal).finally(() => running.delete(name)),
-          );
-        await untilAborted(Promise.resolve(running.get(name)), AbortSignal.timeout(PAUSE_MS));
-      }
+      const work = Array.from(names, (name) => {
+        if (running.has(name)) return this.#doubt(name, signal);
+        running.set(
+          name,
+          this.#learnOrLog(name, signal).finally(() => running.delete(name)),
+        );
+        return untilAborted(Promise.resolve(running.get(name)), AbortSignal.timeout(PAUSE_MS));
+      });
+      await Promise.allSettled(work);
       const isDone = running.size === 0 && this.#failed.size === 0;
       const next = isDone ? changed : Promise.race([changed, background.pause(RETRY_MS, { signal, ref: false })]);
       await untilAborted(next, signal)
@@ -209,6 +212,8 @@ export class RecordIds extends BackgroundTask {
   async #identify({ collection, hash }: FileName, size: number, signal: AbortSignal): Promise<boolean> {
     const { index, parser, fileEvents, logger } = this.#parts;
     if (performance.now() < (this.#retryAtMs.get(hash) ?? 0)) return false;
+    // Another caller may have read it since the list was made.
+    if ((await index.read("unidentified", { collection, hashes: [hash] }, signal)).length === 0) return true;
     const records = await parser.findIds({ hash }, size, signal).catch((err: unknown) => {
       signal.throwIfAborted();
       logger.warn({ err, collection, hash }, "cannot read the record ids of a file with a withdrawn page; will retry");

@@ -67,8 +67,9 @@ export class CopyWaits {
     return this.#lackingReplicas((replica, within) => serves(replica, query.copy.hash, within), signal);
   };
 
+  /** One at a time, because a replica may refuse searches during its rewrite. */
   readonly textAtReplicas = (journalBytes: number, signal: AbortSignal): Promise<readonly ErasureObstacle[]> =>
-    this.#lackingReplicas((replica, within) => replica.removeText(journalBytes, within), signal);
+    this.#lackingReplicas((replica, within) => replica.removeText(journalBytes, within), signal, true);
 
   async #isBackedUp({ copy, startsBackup }: CopyQuery, wait: Wait, signal: AbortSignal): Promise<boolean> {
     const { backups, backupSource } = this.#parts;
@@ -120,20 +121,24 @@ export class CopyWaits {
       .map(({ name }) => name);
   }
 
-  /** Ends at the first that is not done, so that only one at a time rewrites its databases. */
+  /** @param isInTurns - ends at the first that answers and is not done */
   async #lackingReplicas(
     isDone: (replica: Replica, signal: AbortSignal) => Promise<boolean>,
     signal: AbortSignal,
+    isInTurns = false,
   ): Promise<readonly ErasureObstacle[]> {
     const { replicas, isExpected } = this.#parts;
+    const lacking: ErasureObstacle[] = [];
     await using opened = new AsyncDisposableStack();
     for (const replica of replicas().map((one) => opened.adopt(one, one.close))) {
       const within = anySignal([signal, AbortSignal.timeout(REPLICA_MS)]);
       // A host name that does not resolve has no pod. The volume of an expected replica outlasts its pod.
-      if (!(await isDone(replica, within).catch((error: unknown) => isNameUnknown(error) && !isExpected(replica.url))))
-        return [{ kind: "replica", subject: replica.url }];
+      const isAbsent = (error: unknown) => (isNameUnknown(error) && !isExpected(replica.url)) || "unreachable";
+      const result = await isDone(replica, within).catch(isAbsent);
+      if (result !== true) lacking.push({ kind: "replica", subject: replica.url });
+      if (result === false && isInTurns) break;
     }
-    return [];
+    return lacking;
   }
 }
 
