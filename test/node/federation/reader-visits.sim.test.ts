@@ -51,10 +51,10 @@ const OF_ALL: Visits = {
   [`/timemap/json/${PAGE}`]: new RegExp(LAST),
   [`/wayback/available?url=${url}`]: new RegExp(LAST),
   [`/_cite?url=${url}&time=${LAST}&digest=sha256:${digest}`]: /BibTeX/,
-  [`/search?q=${url}`]: /last captured/,
-  [`/search?q=${url}%3Futm_source%3Dletter`]: /last captured/,
-  [`/search?q=${url}%23top`]: /last captured/,
-  "/search?q=ferns.example/spores": /last captured/,
+  [`/search?q=${url}`]: /Captures of this URL/,
+  [`/search?q=${url}%3Futm_source%3Dletter`]: /Captures of this URL/,
+  [`/search?q=${url}%23top`]: /Captures of this URL/,
+  "/search?q=ferns.example/spores": /Captures of this URL/,
   "/search?q=https://ferns.example/*": /class="hits"/,
   "/search?q=ferns.example/sp*": /class="hits"/,
   "/search?q=maidenhair": /class="hits"/,
@@ -196,6 +196,13 @@ test("a count and a comparison say that the versions of a stopped partner are mi
     expect.soft(body, path).not.toMatch(DENIAL);
   }
   expect((await visit(here, `/api/v1/collections/web/text-changes?url=${url}`)).body).toContain('"complete":false');
+  const cited = await visit(here, `/web/${LAST}/${PAGE}`);
+  expect([cited.body, cited.headers.get("cache-control")]).toEqual([
+    expect.stringMatching(/2020.*No answer from <bdi>/s),
+    expect.not.stringMatching(/max-age=[1-9]/),
+  ]);
+  const gate = await fetch(`${here.node.webUrl}/timegate/${PAGE}`, { redirect: "manual" });
+  expect([gate.status, gate.headers.get("cache-control")]).toEqual([302, expect.not.stringMatching(/max-age=[1-9]/)]);
   const empty = await visit(here, `/web/timemap/json/${PAGE}/other`);
   expect([empty.status, empty.headers.get("asfp-archives")]).toEqual([200, "asked=1, answered=1, unasked=1"]);
 });

@@ -179,6 +179,7 @@ async function ofPrimary(
   const recorded = recordedResponse({ status, headers });
   const { "asfp-source": heldBy, etag: contentId } = headers;
   if (recorded === undefined) body.destroy();
+  if (recorded === undefined && (status === 429 || status >= 500)) noteOutcomes(asked.outcomes, [UNKNOWN_ARCHIVES]);
   const dispose = async () => void body.destroy();
   return (
     recorded && {

@@ -43,6 +43,8 @@ export function describeChoice(
   if (substitution !== undefined) reply.header(SUBSTITUTE_HEADER, substitution);
   // The file may be back in a moment.
   if (capture.insteadOf?.reason === "unreadable") return;
+  // A missing archive may have a nearer page.
+  if (isPage && response.isExact !== true && response.view.missingArchives().length > 0) return;
   const { status = capture.status } = response;
   if (isPage || capture.variant === undefined) {
     allowCaching(reply, { ...response, status }, options);

@@ -63,20 +63,21 @@ export async function sendCaptures(
 
 async function sendCalendar(
   reply: FastifyReply,
-  { view, url, asked }: CalendarRequest,
+  { view, url: typed, asked }: CalendarRequest,
   options: CalendarOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const found =
+  const list = (address: string) =>
     !view.spansArchives && view.holderOutcomes().length === 0
-      ? await listHere(view, url, signal)
-      : await listAll(view, url, options, signal);
+      ? listHere(view, address, signal)
+      : listAll(view, address, options, signal);
+  const exact = await list(typed);
+  // Replay shows that page too.
+  const url = exact.timestamps.length === 0 ? withoutTracking(typed) : typed;
+  const found = url === typed ? exact : await list(url);
   const { timestamps, isCut, others } = found;
   const latest = timestamps.at(-1);
-  // Replay shows that page too.
-  if (latest === undefined && withoutTracking(url) !== url)
-    return sendCalendar(reply, { view, url: withoutTracking(url), asked }, options, signal);
-  if (latest === undefined) return sendNotArchived(reply, { view, url }, options, signal);
+  if (latest === undefined) return sendNotArchived(reply, { view, url: typed }, options, signal);
   const period = periodOf(asked, timestamps) ?? latest.slice(0, 4);
   const listedPeriod = timestamps.length <= FEW && period.length === 4 ? "" : period;
   const { listed, measured } = await found.during(listedPeriod);

@@ -16,7 +16,7 @@ import type { TicketHolder } from "../../../web/login/logins.ts";
 import { reportArchives } from "../../../web/responses/missing-archives.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../../web/responses/restricted-page.ts";
-import { sendPage } from "../../../web/responses/send-page.ts";
+import { sendPage, wantsPage } from "../../../web/responses/send-page.ts";
 import { sendRedirect } from "../../../web/responses/send-redirect.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { perLanguage } from "../../../web/ui/language.ts";
@@ -49,11 +49,11 @@ export async function sendFramed(
   // Redirect, so that the browser's URL always identifies the capture shown, for example when it is bookmarked.
   // A substitute keeps the time of the capture that it stands in for, so that the toolbar can say so.
   const askedAt = capture.insteadOf?.timestamp ?? timestamp;
-  if (askedAt !== asked)
+  if (askedAt !== asked && !mustExplain(reply, requested))
     return sendRedirect(reply, pagePath(view === requested ? inPath : collection, askedAt, address));
   const neighbours = await neighboursOf(view, capture, signal);
   const working = await lastWorking(view, capture, signal);
-  const holder = heldBy === undefined ? undefined : options.peerName(heldBy);
+  const holder = requested.nameOf(heldBy);
   const missing = reportArchives(reply, requested);
   const isToolbarOnly = reply.request.headers["archive-part"] === "toolbar";
   if (isToolbarOnly) reply.header("vary", "Archive-Part");
@@ -88,10 +88,15 @@ export async function sendFramed(
   if (heldBy !== undefined && view.audience === "member") {
     return sendPage(reply, (language) => replayPage({ ...shown, isRestricted: true, site: undefined }, language));
   }
-  const site = await hostOf(collection, shown, options, signal);
+  const site = askedAt === asked ? await hostOf(collection, shown, options, signal) : undefined;
   const replayHost = options.sites?.shared;
   const frameSources = replayHost && [policySource(replayHost)];
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
+}
+
+/** A missing archive may have the capture that a link meant. After a redirect, or on a site's host, nothing would say so. */
+function mustExplain({ request }: FastifyReply, view: ViewReader): boolean {
+  return wantsPage(request) && view.spansArchives && view.missingArchives().length > 0;
 }
 
 /**

@@ -10,9 +10,11 @@ import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { withScheme } from "../../../web/requests/archived-url.ts";
 import { isAddress } from "./typed-address.ts";
 
+const LISTED = 100;
+
 export interface AddressCaptures {
-  /** `holder` names a peer. */
-  readonly addresses: readonly (NamedCapture & { readonly holder?: string | undefined })[];
+  /** `holders` names peers. */
+  readonly addresses: readonly (NamedCapture & { readonly holders?: readonly string[] })[];
   readonly missing?: readonly MissingArchive[];
 }
 
@@ -23,7 +25,7 @@ export async function addressCaptures(search: Search, reader: Reader, signal: Ab
   const peers = search.scope === "local" || search.named !== undefined ? undefined : reader.peers();
   for (const url of new Set([typed, withoutTracking(typed)])) {
     const own = search.collections.map((name) => latestHere(reader.local(name), url, signal));
-    const addresses = (await Promise.all([...own, peers ? latestAtPeers(peers, url, signal) : []])).flat();
+    const addresses = (await Promise.all([...own, peers ? heldAtPeers(peers, url, signal) : []])).flat();
     if (addresses.length > 0) return { addresses, missing: peers?.missingArchives() ?? [] };
   }
   return { addresses: [], missing: peers?.missingArchives() ?? [] };
@@ -35,14 +37,10 @@ async function latestHere(view: ViewReader, url: string, signal: AbortSignal): P
   return latest.map(({ url: recorded, timestamp }) => ({ collection: view.name, url: recorded, timestamp }));
 }
 
-async function latestAtPeers(
-  view: ViewReader,
-  url: string,
-  signal: AbortSignal,
-): Promise<AddressCaptures["addresses"]> {
-  await using latest = await view.nearest(timestampOf(new Date()), url, signal, "record");
-  if (latest === undefined) return [];
-  return [
-    { collection: ALL_ARCHIVES, url: latest.url, timestamp: latest.timestamp, holder: view.nameOf(latest.heldBy) },
-  ];
+/** The time is the present, because a list begins with the oldest captures. */
+async function heldAtPeers(view: ViewReader, url: string, signal: AbortSignal): Promise<AddressCaptures["addresses"]> {
+  const { captures } = await view.listAll(url, { from: undefined, limit: LISTED }, signal);
+  const holders = [...new Set(captures.flatMap(({ heldBy }) => view.nameOf(heldBy) ?? []))];
+  const timestamp = timestampOf(new Date());
+  return captures.slice(0, 1).map((one) => ({ collection: ALL_ARCHIVES, url: one.url, timestamp, holders }));
 }

@@ -6,8 +6,8 @@ export const isAddress = (q: string): boolean => ADDRESS.test(q.trim());
 
 /** The filter for the pages whose address begins with a prefix such as `example.org/news/*`. */
 export function filterOfPrefix(q: string): string | undefined {
-  const prefix = /^(.+)\*$/.exec(q.trim())?.[1];
-  // `node.js*` is a word.
+  const prefix = /^(?:https?:\/\/)?([^*]+)\*$/i.exec(q.trim())?.[1];
+  // `node.js*` is a word, and no filter takes the beginning of a host.
   if (!prefix?.includes("/") || !isAddress(prefix)) return undefined;
-  return `site:${prefix.replace(/^https?:\/\//i, "").replace(/[()"]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`)}`;
+  return `site:${prefix.replace(/[()"]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`)}`;
 }

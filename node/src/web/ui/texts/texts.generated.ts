@@ -3695,8 +3695,7 @@ export interface Texts {
     readonly moreFiles: (files: number) => string;
     readonly urlFound: string;
     readonly lastCaptured: (collection: string, date: Part) => Html;
-    readonly lastCapturedAt: (archive: Part, date: Part) => Html;
-    readonly prefix: string;
+    readonly prefix: (query: string) => Html;
     readonly listPrefix: string;
     readonly allCaptures: string;
     readonly suggestion: (link: Part) => Html;
