@@ -4,7 +4,7 @@
  * aborts.
  */
 
-import type { Site } from "../contract/collections/site-address.ts";
+import type { SelectedSite } from "../contract/collections/site-address.ts";
 import type { PageCapture } from "./captures/attached-records.ts";
 import type { OriginService } from "./captures/captured-origins.ts";
 import type { CatalogBlob } from "./catalog/blob-row.ts";
@@ -272,7 +272,7 @@ export interface BlobContents {
 export interface PackageSelection {
   readonly collection: string;
   /** Absent: all sites. */
-  readonly site: Site | undefined;
+  readonly site: SelectedSite | undefined;
   /** Inclusive, 14 digits. */
   readonly from: string | undefined;
   readonly to: string | undefined;

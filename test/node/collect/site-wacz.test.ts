@@ -178,8 +178,6 @@ test("a site comes with its resources and originals, and without other or hidden
     "example,club)/ 2024",
     "example,club)/old 2019",
     ...["old", "out", "twin", "twin2"].map((name) => `example,club)/${name} 2024`),
-    "example,club,youth)/team/a 2024",
-    "example,club,youth)/team2 2024",
     "example,maps)/embed 2024",
     "example,maps)/tile.png 2024",
   ]);
@@ -205,6 +203,7 @@ test("a site comes with its resources and originals, and without other or hidden
 test.each([
   ["site=youth.club.example/team/", ["example,club,youth)/team/a 2024"]],
   ["site=youth.club.example/team/&from=&to=", ["example,club,youth)/team/a 2024"]],
+  ["site=*.youth.club.example", ["example,club,youth)/team/a 2024", "example,club,youth)/team2 2024"]],
   ["site=club.example&to=2019", ["example,club)/old 2019"]],
   [
     "to=2019",

@@ -1,6 +1,7 @@
 /** Exports of a part of a collection, their cursors and compression. */
 import { constants, gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { sendNodeCommand } from "../../testkit/clients/running-node.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { startTestNode } from "../../testkit/nodes/node-in-process.ts";
 import type { TestNode } from "../../testkit/nodes/test-node.ts";
@@ -12,7 +13,9 @@ const page = (uri: string, year = 2020, body = `<html><p>${uri}`) =>
   warcRecord({ uri, date: `${year}-06-01T00:00:00Z`, block: httpResponse({ body }) });
 const written = (type: string, uri: string, block: string) =>
   warcRecord({ type, uri, date: "2020-06-01T00:00:00Z", contentType: "text/plain", block });
+const TOWN = ["", "club/", "club/b/"].map((path) => `http://town.example/${path}`);
 const RECORDS = [
+  ...TOWN.map((url) => page(url)),
   page("http://a.example/", 2020, HOME),
   written("metadata", "http://a.example/", "outlink: http://a.example/1"),
   ...[2019, 2020, 2020, 2021].map((year) => page("https://www.a.example/news/1", year)),
@@ -41,11 +44,13 @@ beforeAll(async () => {
 afterAll(() => cleanUp.disposeAsync());
 
 const NEWS = ["https://www.a.example/news/1", "http://a.example/news/app"];
-const SITE = ["http://a.example/", "http://a.example/newsletter", "http://blog.a.example/", "http://a.example:8080/"];
+const SITE = ["http://a.example/", "http://a.example/newsletter"];
+const OTHER_SITES = ["http://blog.a.example/", "http://a.example:8080/"];
 
 test.each([
   ["site=a.example&prefix=&from=&to=&after=", [...SITE, ...NEWS]],
   ["site=https://A.example/", [...SITE, ...NEWS]],
+  ["site=*.a.example", [...SITE, ...NEWS, ...OTHER_SITES]],
   ["site=https://A.example/news", NEWS],
   ["site=a.example:8080", ["http://a.example:8080/"]],
   ["site=&prefix=a.example/news/&from=&to=&after=", NEWS],
@@ -64,6 +69,7 @@ test.each([
   "prefix=",
   "site=a b",
   "site=/",
+  "site=*.a.example/news/",
   "site=a&prefix=a",
   "prefix=*.a",
   "after=7",
@@ -105,6 +111,22 @@ test.each(["captures", "texts", "links"])("an export of %s continues after each 
   expect(all.length).toBeGreaterThan(6);
   for (const [at, { cursor = "" }] of all.entries())
     expect(await rowsOf(`${query}&after=${encodeURIComponent(cursor)}`)).toEqual(all.slice(at + 1));
+});
+
+test("a site is exported without the sites that curators have made of its parts", async () => {
+  const urlsOf = async (site: string) => new Set((await rowsOf(`rows=texts&site=${site}`)).map(({ url }) => url));
+  const sites = TOWN.slice(1).map((address) => ({ address }));
+  await sendNodeCommand(node.dataDir, "site-record-change", { collection: "default", sites });
+  const [town, club, team] = TOWN.map((url) => new Set([url]));
+  expect(await urlsOf("town.example")).toEqual(town);
+  expect(await urlsOf("town.example/club/")).toEqual(club);
+  expect(await urlsOf("town.example/club/b/")).toEqual(team);
+  expect(await urlsOf("*.town.example")).toEqual(new Set(TOWN));
+  const wacz = await (await fetch(`${node.webUrl}/api/v1/collections/default/wacz?site=town.example`)).bytes();
+  await using archive = new NodeArchive(node);
+  await sendNodeCommand(node.dataDir, "collection-add", { name: "copy", access: "Public" });
+  await archive.uploadWacz(Buffer.from(wacz), "copy");
+  expect(await archive.cdx("town.example/*", "copy")).toHaveLength(1);
 });
 
 test("a link has its text, or else the alt of its image", async () => {

@@ -1,5 +1,5 @@
 /** The interface to exports of captures, texts and links as rows. Types only. `docs/reference/exports.md` describes them. */
-import type { Site } from "../../contract/collections/site-address.ts";
+import type { SelectedSite } from "../../contract/collections/site-address.ts";
 import type { KeyRange } from "../catalog/key-ranges.ts";
 import type { NamedCapture, OriginalSources } from "./raw-capture-service.ts";
 import type { SearchHit, SearchRequest } from "./search-services.ts";
@@ -74,7 +74,7 @@ export interface ExportCursor {
 /** A part of a collection. What is absent sets no bound. */
 export interface ExportSelection {
   /** At most one of `site` and `keys` is set. */
-  readonly site?: Site | undefined;
+  readonly site?: SelectedSite | undefined;
   readonly keys?: readonly KeyRange[] | undefined;
   /** Inclusive, 14 digits. */
   readonly timeFrom?: string | undefined;

@@ -4,6 +4,7 @@
  * Callers check that permission.
  */
 import Type, { type Static } from "typebox";
+import type { Site } from "../../contract/collections/site-address.ts";
 import type { ValueOf } from "../../contract/schemas/schema-fields.ts";
 import type { SiteOrder } from "../../model/sites/site-orders.ts";
 
@@ -137,6 +138,8 @@ export interface SiteListService {
   matching(collections: readonly string[], q: string, limit: number, signal: AbortSignal): Promise<SiteMatches>;
   /** The listed sites that have a record. `undefined` if some may be missing because the list is being updated. */
   described(collection: string, signal: AbortSignal): Promise<readonly ListedSite[] | undefined>;
+  /** The sites that have a record, also those that are not listed yet. One with a path is no part of its host's site. */
+  recorded(collection: string): readonly Site[];
   /** The earlier and later addresses of each of these sites, for one reader. Empty if no site has any. */
   relations(
     collection: string,

@@ -17,7 +17,8 @@ export const COMMANDS: Commands = {
     options: {
       "--output FILE": "The file to write. Required.",
       "--collection NAME": "The collection. Default: `default`.",
-      "--site ADDRESS": "Only this host and its subdomains, or only a folder or page, such as `example.org/club/`.",
+      "--site ADDRESS":
+        "Only this site, such as `example.org` or `example.org/club/`. `*.example.org` is a host with all its subdomains.",
       "--from TIME": "Only captures from this time on.",
       "--to TIME": "Only captures up to this time.",
     },

@@ -21,7 +21,7 @@ const EXPORT = {
     "--collection NAME...": "The collection. Default: `default`. A search takes several, and by default all.",
     "--query TEXT": "Export what this search finds.",
     "--site ADDRESS":
-      "Without `--query`: only this host and its subdomains, or only a folder or page, such as `example.org/club/`.",
+      "Without `--query`: only this site, such as `example.org` or `example.org/club/`. `*.example.org` is a host with all its subdomains.",
     "--prefix URL": "Without `--query`: only URLs that begin like this.",
     "--from TIME": "Only captures from this time on.",
     "--to TIME": "Only captures up to this time.",

@@ -10,6 +10,7 @@ import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible, requestedKeysOf } from "../../archive/catalog/access.ts";
 import { withoutNotes } from "../../archive/catalog/notes.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import type { SiteListService } from "../../archive/services/site-list.ts";
 import { localView } from "../../archive/services/view.ts";
 import type { HeaderField } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
@@ -31,6 +32,7 @@ import { isWeb, type SiteScope } from "./site-scope.ts";
 
 export interface SiteParts extends Omit<PackageParts, "stored" | "open" | "titles"> {
   readonly replay: Pick<CaptureServices, "cdx" | "captures">;
+  readonly siteList: Pick<SiteListService, "recorded">;
 }
 
 export interface Search {

@@ -37,7 +37,7 @@ export async function sitePackage(
   const { collections: readable, confirm } = sources();
   const scope = parts.scopeOf(collection);
   if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
-  const search = { scope, site: siteScope(selection.site), readable, signal };
+  const search = { scope, site: siteScope(selection.site, parts.siteList.recorded(collection)), readable, signal };
   const selected = await selectedCaptures(parts, search, selection);
   const warc = new SiteWarc(parts, search);
   const confirmed = async function* () {
@@ -76,7 +76,7 @@ async function* packageOf(
   { selection, selected, warc }: { selection: PackageSelection; selected: readonly StoredCapture[]; warc: SiteWarc },
 ): AsyncGenerator<Uint8Array, void> {
   const { collection, from, to } = selection;
-  const site = selection.site && addressOfSite(selection.site);
+  const site = selection.site && `${selection.site.isDomain ? "*." : ""}${addressOfSite(selection.site)}`;
   const created = new Date();
   const isPart = await parts.holdsPart(collection);
   const [zip, described, needed] = [new ZipWriter(created), new Description(), new NeededCaptures(parts, search)];

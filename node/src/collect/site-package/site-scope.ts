@@ -1,7 +1,13 @@
 /** Decides which addresses belong to the site of a package. Pure. */
 import { surt } from "../../archive/captures/surt.ts";
 import { type KeyRange, keysBeginning } from "../../archive/catalog/key-ranges.ts";
-import { plainHost, type Site, siteFinder } from "../../contract/collections/site-address.ts";
+import {
+  addressOfSite,
+  plainHost,
+  type SelectedSite,
+  type Site,
+  siteFinder,
+} from "../../contract/collections/site-address.ts";
 
 export interface SiteScope {
   /** The parts of the index that have all its captures, and few others. */
@@ -12,19 +18,19 @@ export interface SiteScope {
 export const isWeb = (url: string): boolean => /^(?:https?|ftp):\/\//i.test(url);
 
 /**
- * A host includes its subdomains and all ports, like `site:` in a search. An address with a port or a path names one site
- * of the collection's list, whose neighbours on that host may have other owners.
+ * A site is selected without its subdomains, other ports and the sites within it, which may have other owners.
  *
  * @param site - absent: all web addresses
+ * @param recorded - the sites into which curators have divided the collection's hosts
  */
-export function siteScope(site: Site | undefined): SiteScope {
+export function siteScope(site: SelectedSite | undefined, recorded: readonly Site[]): SiteScope {
   if (site === undefined) return { ranges: [keysBeginning("")], has: isWeb };
-  const [hostKey = ""] = surt(`http://${site.host}/`).split(")");
-  if (site.path !== undefined || /:\d+$/.test(site.host)) {
+  if (site.isDomain !== true) {
     const [folder = ""] = surt(`http://${site.host}${site.path ?? "/"}`).split("?");
-    const find = siteFinder([site]);
-    return { ranges: [keysBeginning(folder)], has: (url) => isWeb(url) && find(url) !== undefined };
+    const find = siteFinder([...recorded.filter((other) => addressOfSite(other) !== addressOfSite(site)), site]);
+    return { ranges: [keysBeginning(folder)], has: (url) => isWeb(url) && find(url) === site };
   }
+  const [hostKey = ""] = surt(`http://${site.host}/`).split(")");
   const domain = plainHost(site.host);
   return {
     ranges: [")", ",", ":"].map((next) => keysBeginning(hostKey + next)),

@@ -17,6 +17,11 @@ export interface Site {
   readonly path?: string;
 }
 
+/** What an export selects: one site of a collection's list, or all sites on a host and its subdomains. */
+export interface SelectedSite extends Site {
+  readonly isDomain?: boolean;
+}
+
 export const SITE_HOST = { pattern: "^([-_.a-z0-9]+|\\[[.:0-9a-f]+\\])(:[0-9]{1,5})?$", maxLength: 260 } as const;
 /**
  * The path of a site. Its length is limited because collection, host and path together are the key under which the journal

@@ -130,6 +130,10 @@ export class SiteList implements SiteListService {
     return (await this.#read(collection, (view) => this.#thread.call("list", { view, query }, signal))) ?? NO_SITES;
   }
 
+  recorded(collection: string): readonly Site[] {
+    return this.#views.recordedIn(collection);
+  }
+
   async find(collection: string, address: string, signal: AbortSignal): Promise<FoundSite> {
     const wanted = parseSite(`http://${address}`).site ?? { host: address };
     // The thread answers one call at a time, so the waiting is done here.

@@ -8,7 +8,7 @@ import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { SiteSetting } from "../../contract/settings/sites.ts";
 import type { CardDoubt } from "../../model/sites/site-status.ts";
-import { laidOutSites } from "./site-layout.ts";
+import { laidOutSites, type RecordedSite } from "./site-layout.ts";
 import type { ViewInput } from "./site-view.ts";
 
 export interface ViewSources {
@@ -45,6 +45,10 @@ export class ViewInputs {
 
   notesIn(collection: string): readonly SiteSetting[] {
     return this.#entriesIn("sites", collection);
+  }
+
+  recordedIn(collection: string): readonly RecordedSite[] {
+    return laidOutSites([...this.notesIn(collection), ...this.#entriesIn("siteCare", collection)], new Map());
   }
 
   #entriesIn(kind: "sites" | "siteCare", name: string): readonly SiteSetting[] {

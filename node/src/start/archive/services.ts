@@ -213,7 +213,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       ofSelection: async (...wanted) => {
         // Loaded on demand, with the parsers that it needs.
         const { sitePackage } = await import("../../collect/site-package/site-package.ts");
-        return sitePackage({ ...packageParts, replay: ofCaptures }, ...wanted);
+        return sitePackage({ ...packageParts, replay: ofCaptures, siteList: engines.siteList }, ...wanted);
       },
     },
     stored,
@@ -249,6 +249,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
       matches: fullText.matches,
       search: fullText.search,
       reader: engines.exportReader,
+      siteList: engines.siteList,
     }),
     pages: engines.pages,
     texts: engines.texts,

@@ -9,6 +9,7 @@ import type { FileIntegrity } from "../../../archive/integrity/file-integrity.ts
 import { preferringIntact } from "../../../archive/integrity/intact-captures.ts";
 import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../../../archive/services/export-service.ts";
 import type { OriginalSources } from "../../../archive/services/raw-capture-service.ts";
+import type { SiteListService } from "../../../archive/services/site-list.ts";
 import { digestKey } from "../../../archive/warc/digest.ts";
 import { timestampText } from "../../../model/captures/timestamp.ts";
 import { openScope } from "../../../replay/cdx-queries/joined-captures.ts";
@@ -29,6 +30,7 @@ export interface ExportParts {
   readonly matches: MatchListing;
   readonly search: SearchService;
   readonly reader: ContentReader;
+  readonly siteList: Pick<SiteListService, "recorded">;
 }
 
 interface Run extends ExportParts {
@@ -47,7 +49,8 @@ export function createExportService(parts: ExportParts): ExportService {
       const run = runOf(content, sources, signal);
       // One for all batches, so that the original of a revisit does not depend on where an export began.
       const contents = new EarlierContents();
-      for await (const batch of selectedCaptures(run.index, collection, selection, signal))
+      const recorded = parts.siteList.recorded(collection);
+      for await (const batch of selectedCaptures(run.index, collection, selection, recorded, signal))
         yield* batchesOf(run, collection, batch, contents);
     },
     async *ofSearch(search, content, sources, signal) {

@@ -12,7 +12,7 @@ async function rangesRead(typed: TypedSelection): Promise<readonly string[]> {
       yield [];
     },
   };
-  await Readable.from(selectedCaptures(index, "web", selectionOf(typed), new AbortController().signal)).toArray();
+  await Readable.from(selectedCaptures(index, "web", selectionOf(typed), [], new AbortController().signal)).toArray();
   return ranges.flatMap(({ keyFrom, keyTo }) => (keyTo === undefined ? [] : `${keyFrom}..${keyTo.slice(0, -1)}`));
 }
 
@@ -20,10 +20,11 @@ const RENDERED = ["urn:text:..urn:text:", "urn:textfinal:..urn:textfinal:"];
 
 test("only the keys of a site, and those of rendered texts, are read", async () => {
   const site = ["org,a)..org,a)", "org,a,..org,a,", "org,a:..org,a:"];
-  expect(await rangesRead({ site: "a.org" })).toEqual([...site, ...RENDERED]);
+  expect(await rangesRead({ site: "*.a.org" })).toEqual([...site, ...RENDERED]);
+  expect(await rangesRead({ site: "a.org" })).toEqual(["org,a)/..org,a)/", ...RENDERED]);
 });
 
 test("no key before that of the cursor is read", async () => {
   const rest = ["org,a,b)/c..org,a,", "org,a:..org,a:", ...RENDERED];
-  expect(await rangesRead({ site: "a.org", after: "20200101000000.00000000.1.org,a,b)/c" })).toEqual(rest);
+  expect(await rangesRead({ site: "*.a.org", after: "20200101000000.00000000.1.org,a,b)/c" })).toEqual(rest);
 });

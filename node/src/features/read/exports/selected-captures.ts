@@ -4,6 +4,7 @@ import { type KeyRange, keysBeginning } from "../../../archive/catalog/key-range
 import type { CaptureReader, StoredCapture } from "../../../archive/catalog/stored-capture.ts";
 import type { ExportCursor, ExportSelection } from "../../../archive/services/export-service.ts";
 import { siteScope } from "../../../collect/site-package/site-scope.ts";
+import type { Site } from "../../../contract/collections/site-address.ts";
 import { RecordNames } from "./cursor.ts";
 
 export interface SelectedCapture {
@@ -24,9 +25,10 @@ export async function* selectedCaptures(
   index: CaptureReader,
   collection: string,
   { site, keys: prefixKeys, timeFrom, timeTo, after }: ExportSelection,
+  recorded: readonly Site[],
   signal: AbortSignal,
 ): AsyncGenerator<readonly SelectedCapture[], void> {
-  const scope = site && siteScope(site);
+  const scope = site && siteScope(site, recorded);
   const keys = scope?.ranges ?? prefixKeys;
   const hasKey = (key: string) => keys?.some(({ keyFrom, keyTo }) => key >= keyFrom && key < keyTo) ?? true;
   const isSelected = ({ urlkey, url }: StoredCapture) => {
