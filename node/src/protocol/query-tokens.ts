@@ -14,6 +14,8 @@ export interface PartToken {
   /** Several are alternatives. */
   readonly values: readonly string[];
   readonly isQuoted: boolean;
+  /** What was typed after the field, if the values say less: a site cannot be limited to parameters, or to a port alone. */
+  readonly shortened?: string;
 }
 
 export type Token =
@@ -86,8 +88,9 @@ function tokenOf({ negated, field, phrase, word, isBare }: Written): Token {
   if (isOpening(word)) return { kind: "(", negated };
   if (isClosing(word)) return { kind: ")" };
   if (isBare && (word === "AND" || word === "OR" || word === "NOT")) return { kind: word };
-  const values = valuesOf(field, phrase?.replace(ENCLOSING_QUOTES, "") ?? word);
-  return { kind: "part", negated, field, values, isQuoted: phrase !== undefined };
+  const written = phrase?.replace(ENCLOSING_QUOTES, "") ?? word;
+  const values = field === "site" || field === "host" ? sitesOf(written) : { values: valuesOf(field, written) };
+  return { kind: "part", negated, field, ...values, isQuoted: phrase !== undefined };
 }
 
 const isOpening = (text: string | undefined): boolean => text === "(" || text === "（";
@@ -144,22 +147,28 @@ function groupingBracketIn(run: string, { isUrl, isInBrackets }: Surroundings): 
 
 /** Several values of one field are alternatives. */
 function valuesOf(field: string | undefined, written: string): readonly string[] {
-  if (field === "site" || field === "host") return sitesOf(written);
   if (field === "type") return mediaTypesOfSuffix(written.replace(/^\*?\./, "")) ?? [written];
   if (field === "lang") return [written.replace(/(?<=^[a-z]{2,3})[-_].*$/i, "")];
   if (field === "year") return [written.normalize("NFKC").replace(new RegExp(`[${DASHES}—]|\\.{3}`, "u"), "-")];
   return [field === "url" || field === "tag" ? written : written.replace(/＊$/, "*")];
 }
 
-const SITE = /^<?(?:[a-z][a-z0-9+.-]*:\/\/|\/\/)?(?:[^/?#>]*@)?([^/?#>]*)([^?#>]*)/i;
+const SITE = /^<?(?:[a-z][a-z0-9+.-]*:\/\/|\/\/)?(?:[^/?#>]*@)?([^/?#>]*)([^?#>]*)(\?[^#>])?/i;
 
 /** The host of a URL, with its port and path if it has a path. */
-function sitesOf(written: string): readonly string[] {
-  const [, authority = "", typedPath = ""] = SITE.exec(written.trim()) ?? [];
-  const path = typedPath.replace(/[*.,;]+$/, "").replaceAll(/\s/g, "%20");
+function sitesOf(written: string): Pick<PartToken, "values" | "shortened"> {
+  const [, authority = "", typedPath = "", query] = SITE.exec(written.trim()) ?? [];
+  const path = typedPath
+    .replace(/[*.,;]+$/, "")
+    .replace(/\/+/g, "/")
+    .replaceAll(/\s/g, "%20");
   const hosts = hostsOf(authority);
-  if (hosts.length === 0) return [written];
-  return path.length > 1 ? [`${hosts[0]}${/:\d+$/.exec(authority)?.[0] ?? ""}${path}`] : hosts;
+  if (hosts.length === 0) return { values: [written] };
+  // Keys have no default ports.
+  const [port = ""] = /:(?!80$|443$)\d+$/.exec(authority) ?? [];
+  const hasPath = path.length > 1;
+  const isShortened = query !== undefined || (hasPath ? /^\*?\./.test(authority) : port !== "");
+  return { values: hasPath ? [`${hosts[0]}${port}${path}`] : hosts, ...(isShortened && { shortened: written }) };
 }
 
 /** An international name has two spellings, and crawlers record either. */

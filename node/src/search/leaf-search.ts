@@ -322,7 +322,7 @@ function toLevel({
     total: { value: total, relation: totalIsLowerBound ? "gte" : "eq" },
     urls: isDistinct === true ? total : urlsAmong(total, facets.collection),
     facets: {
-      host: short(facets.host),
+      host: short(facets.host).slice(0, SEARCH_LIMITS.facetValues),
       type: short(facets.type),
       language: short(facets.language),
       year: short(facets.year),

@@ -90,6 +90,7 @@ async function search(
     totalIsLowerBound: matched.totalIsLowerBound,
     hits: matched.hits.map(toHit),
     ...shownFacets(matched.facets),
+    ...(matched.level !== 0 && { level: matched.level }),
     documents: matched.documents,
     snapshot: deps.seal.seal({ position: matched.lastDocument, isRenewing }),
     ...(isRenewing && request.offset > 0 && { mayHaveShifted: true }),

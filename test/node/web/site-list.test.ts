@@ -129,6 +129,8 @@ test("the page of a site has its timeline and main pages, and searches within it
   expect(await textOf(path)).toMatch(/site-timeline.*20120304050607.*20200304050607.*site-pages.*>Minutes</s);
   const searched = await fetch(`${node.webUrl}${path}&q=news`, { redirect: "manual" });
   expect(searched.headers.get("location")).toBe("/search?q=host%3Atown.example+news&collection=default");
+  const inPart = await fetch(`${node.webUrl}${path}/club/&q=news`, { redirect: "manual" });
+  expect(inPart.headers.get("location")).toBe("/search?q=site%3Atown.example%2Fclub%2F+news&collection=default");
   expect((await read("/_site?collection=default&host=cdn.example")).status).toBe(404);
 });
 

@@ -25,6 +25,12 @@ export type TagSubject = { readonly url: string } | { readonly file: string };
 export const TAGS = "tags";
 const isStored = lazyValidator(StoredSchema);
 
+/** The texts in lower case that find a tag: `Place: Kew` is found by `place` and by `place: kew`. */
+export function namesOfTag(tag: string): readonly string[] {
+  const parts = tag.toLowerCase().split(": ");
+  return parts.map((_part, at) => parts.slice(0, at + 1).join(": "));
+}
+
 export class Tags {
   readonly #edits: Pick<EditService, "write">;
   readonly #kept: CachedEdits;
@@ -56,11 +62,7 @@ export class Tags {
   /** What has a tag, or a field of this name. Letter case makes no difference. */
   having(collections: readonly string[], tag: string): readonly Tagged[] {
     const wanted = cleanTag(tag).toLowerCase();
-    const isWanted = (own: string): boolean => {
-      const text = own.toLowerCase();
-      return text === wanted || text.startsWith(`${wanted}: `);
-    };
-    return this.all(collections).filter(({ tags }) => tags.some(isWanted));
+    return this.all(collections).filter(({ tags }) => tags.flatMap(namesOfTag).includes(wanted));
   }
 
   /** Keys of the pages that have a tag. */

@@ -128,6 +128,8 @@ export interface SearchResult {
     readonly year: readonly Facet[];
     readonly collection?: readonly Facet[];
   };
+  /** Set if pages that lack words are among the matches: 1 if they lack one, 2 if they have any. */
+  readonly level?: 1 | 2 | undefined;
   /** The facets that have more values than are listed. */
   readonly cutFacets?: FacetName[];
   /** For further pages of the same result; absent if several archives responded. */

@@ -9,7 +9,7 @@ import type { FacetName, FoundCollection } from "../../archive/services/search-s
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { pageHashOf, unpackPageHashes } from "../../protocol/page-hashes.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
-import { COUNTED_VALUES, commonest, shownFacets } from "../../search/query/facets.ts";
+import { bySite, COUNTED_VALUES, commonest, shownFacets } from "../../search/query/facets.ts";
 import type { Level } from "../../search/query/index-query.ts";
 import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { siteOfHost } from "../../search/query/site-overlap.ts";
@@ -18,7 +18,7 @@ import { pageKeyOf } from "./page-keys.ts";
 
 export type PageCounts = Pick<
   SearchResult,
-  "total" | "totalIsLowerBound" | "totalEstimate" | "facets" | "cutFacets"
+  "total" | "totalIsLowerBound" | "totalEstimate" | "level" | "facets" | "cutFacets"
 > & {
   /** The pages of each collection, with all its copies. */
   readonly collections?: readonly CollectionCount[];
@@ -96,9 +96,10 @@ export function countPages(leaves: readonly Leaf[], merged: MergedHits): PageCou
     total,
     totalIsLowerBound: !isKnown || !isAllFound,
     ...(isKnown ? {} : { totalEstimate: Math.max(total, unionOf(counts, overlap.novelty)) }),
+    ...(merged.level !== 0 && { level: merged.level }),
     ...(merged.collectionOf && { collections: countCollections(shares, merged.collectionOf) }),
     ...shownFacets({
-      host: facet("host"),
+      host: values("host"),
       type: facet("type"),
       language: facet("language"),
       year: trustedFirst("year"),
@@ -263,7 +264,15 @@ function countedFacet(
   if (name === "collection" && hits.some(({ shown }) => shown === undefined)) return undefined;
   const lacksYears = ({ hasAllYears, hits: own }: Share) => hasAllYears && own.some(({ years }) => years === undefined);
   if (name === "year" && shares.some(lacksYears)) return undefined;
-  const byValue = hitsByValue(hits, name);
+  // A hit is one text of its page. The others can have further types and languages.
+  const hasOtherTexts = ({ facets, isReliable, count }: Share) =>
+    isReliable && sum((facets?.[name] ?? []).map((one) => one.count)) > count;
+  if ((name === "type" || name === "language") && shares.some(hasOtherTexts)) return undefined;
+  // Archives can have a page under different spellings of its host.
+  const byValue = hitsByValue(
+    name === "host" ? [...new Map(hits.map((hit) => [pageKeyOf(hit), hit])).values()] : hits,
+    name,
+  );
   const isEstimate = name === "year" && hits.some(mayHaveOtherYears);
   if (byValue.has(undefined)) return undefined;
   // A peer may list a year twice.
@@ -288,15 +297,16 @@ interface Overlap {
 
 /** Combines the archives' own counts. A value that only one of them has keeps its count. */
 function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, novelty }: Overlap): readonly Facet[] {
-  const reported = shares.flatMap((share) =>
-    (share.facets?.[name] ?? []).map(({ value, count }) => ({ value, count, share })),
-  );
+  const reported = shares.flatMap((share) => {
+    const values = share.facets?.[name] ?? [];
+    return (name === "host" ? bySite(values) : values).map(({ value, count }) => ({ value, count, share }));
+  });
   // These may have a value without listing it.
   const unlisted = new Set(
     shares.filter(({ facets }) => (facets?.[name]?.length ?? Infinity) >= SEARCH_LIMITS.facetValues),
   );
   const lacksYears = name === "year" && !shares.every(({ hasAllYears }) => hasAllYears);
-  return [...Map.groupBy(reported, ({ value }) => value)].map(([value, same]) => {
+  return [...Map.groupBy(reported, ({ value }) => (name === "host" ? siteOfHost(value) : value))].map(([key, same]) => {
     const holders =
       unlisted.size + new Set(same.map(({ share }) => share).filter((share) => !unlisted.has(share))).size;
     const isExact =
@@ -304,7 +314,7 @@ function addedFacet(shares: readonly Share[], name: FacetName, { isDisjoint, nov
       (holders === 1 || (isDisjoint && holders === same.length)) &&
       same.every(({ share }) => share.isReliable);
     const counts = same.map(({ count }) => count);
-    return { value, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };
+    return { value: same[0]?.value ?? key, count: unionOf(counts, novelty), ...(isExact ? {} : { isEstimate: true }) };
   });
 }
 

@@ -93,6 +93,7 @@ export function buildResponse(
     totalIsLowerBound: merged.totalIsLowerBound || isIncomplete,
     ...(merged.totalEstimate === undefined ? {} : { totalEstimate: merged.totalEstimate }),
     facets: merged.facets,
+    level: merged.level,
     ...(merged.cutFacets && { cutFacets: merged.cutFacets }),
     ranking: merged.isExact && !isIncomplete && !isByOtherRules && missing === undefined ? "exact" : "approximate",
     coverage: {

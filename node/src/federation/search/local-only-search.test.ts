@@ -10,6 +10,7 @@ import type { MatchResult } from "../../search/query/index-query.ts";
 
 const TIME = 20240101000000;
 const FOUND: MatchResult = {
+  level: 0,
   hits: Array.from({ length: 7 }, (_none, doc) => ({
     ...{
       doc,

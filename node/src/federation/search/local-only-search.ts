@@ -80,6 +80,7 @@ export async function searchLocalOnly(
   const response: FederatedResponse = {
     total: result?.total ?? 0,
     facets: result?.facets ?? NO_FACETS,
+    level: result?.level,
     ...(result?.cutFacets && { cutFacets: result.cutFacets }),
     tookMs,
     peers: skipped,

@@ -1,8 +1,9 @@
 /** Counts the matching pages and their facets, with aggregations. Pure. */
 import type { Facet } from "../../archive/services/search-services.ts";
 import { YEAR_UNIT, yearOf } from "../index/year-unit.ts";
-import { commonest, SHOWN_YEARS } from "../query/facets.ts";
+import { commonest, commonestHosts, SHOWN_YEARS } from "../query/facets.ts";
 import type { MatchCounts } from "../query/index-query.ts";
+import { siteOfHost } from "../query/site-overlap.ts";
 import { gapAt } from "../syntax/year-gaps.ts";
 import { CAPTURE_FIELDS, type CaptureFields, shownCaptures } from "./captures.ts";
 import { type Bounds, dependsOnTime, LAST_TIME, partlyHidden, type Span } from "./filters.ts";
@@ -14,8 +15,8 @@ const PRECISE_FACET_PAGES = 3_000;
 const BELOW_ESTIMATE = 0.99;
 /** With fewer, the counts of an index with several shards would miss pages. */
 const VALUES_PER_SHARD = 1_000;
-/** OpenSearch chooses values by their documents. Where pages have several, the values with most pages are among these. */
-const VALUES_WITH_REPEATS = 200;
+/** OpenSearch chooses values by their documents, and tells spellings of hosts apart. Those with most pages are among these. */
+const CANDIDATE_VALUES = 200;
 const EVERY_MATCH = { match_all: {} };
 const FIELDS = { host: "host", type: "mime", language: "language", collection: "collection" } as const;
 
@@ -44,9 +45,9 @@ export function countAggregations({ bounds, values, hasRepeats }: Counting): obj
   const pages = (threshold: number) =>
     hasRepeats && { pages: { cardinality: { field: "page", precision_threshold: threshold } } };
   // One more, because the empty value is not shown.
-  const size = Math.max(values + 1, hasRepeats ? VALUES_WITH_REPEATS : 0);
+  const sizeOf = (field: string) => Math.max(values + 1, hasRepeats || field === "host" ? CANDIDATE_VALUES : 0);
   const facet = (field: string) => ({
-    terms: { field, size, shard_size: VALUES_PER_SHARD, collect_mode: "breadth_first" },
+    terms: { field, size: sizeOf(field), shard_size: VALUES_PER_SHARD, collect_mode: "breadth_first" },
     aggs: { ...pages(PRECISE_FACET_PAGES) },
   });
   const partly = partlyHidden(bounds.scopes);
@@ -130,12 +131,16 @@ export function countsOf(
   ]) {
     years.set(value, (years.get(value) ?? 0) + count);
   }
+  // The texts of one page can be counted for both spellings of its host.
+  const hosts = [...Map.groupBy(counts(aggregations.host), ({ value }) => siteOfHost(value)).values()].flatMap((same) =>
+    same.map(({ value, count }) => facetOf(value, count, !isOneEach && same.length > 1)),
+  );
   const areYearsCut = (aggregations.partly?.listed.hits.hits.length ?? 0) >= MAX_LISTED;
   return {
     total: isEstimate ? Math.floor(total * BELOW_ESTIMATE) : total,
     totalIsLowerBound: isEstimate,
     facets: {
-      host: commonest(counts(aggregations.host), values),
+      host: commonestHosts(hosts, values),
       type: commonest(counts(aggregations.type), values),
       language: commonest(counts(aggregations.language), values),
       year: commonest(

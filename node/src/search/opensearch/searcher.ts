@@ -107,9 +107,8 @@ export class Searcher {
       session.isLate ? [] : correctionsOf(session, query, { languages, terms }),
     ]);
     const ranks = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
-    const { level: _level, ...counts } = levels.at(-1) ?? NO_MATCHES;
     return {
-      ...counts,
+      ...(levels.at(-1) ?? NO_MATCHES),
       hits: presented.flatMap((document) => {
         const rank = ranks.get(document.doc);
         return rank === undefined ? [] : { ...document, ...rank };
@@ -279,7 +278,7 @@ function withFewTerms(words: ResolvedWords, statistics: UnitFrequencies): Resolv
 }
 
 const NO_FACETS = { host: [], type: [], language: [], year: [], collection: [] };
-const NO_MATCHES = { level: 0, total: 0, totalIsLowerBound: true, facets: NO_FACETS };
+const NO_MATCHES = { level: 0, total: 0, totalIsLowerBound: true, facets: NO_FACETS } as const;
 
 interface LevelSearch {
   readonly query: IndexQuery;

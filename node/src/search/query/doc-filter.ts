@@ -18,7 +18,7 @@ const WWW = /^www\d*\./;
 export const withoutWww = (host: string): string => host.replace(WWW, "");
 
 /** `host:example.org` also finds `www.example.org`, and the reverse. */
-function isHost(host: string, wanted: string): boolean {
+export function isHost(host: string, wanted: string): boolean {
   const parent = domainOf(wanted);
   return withoutWww(host) === withoutWww(parent) || host === parent || host.endsWith(`.${parent}`);
 }

@@ -2,8 +2,10 @@
 import type { Facet, FacetName, SearchResult } from "../../archive/services/search-services.ts";
 import { YEAR_UNIT } from "../index/year-unit.ts";
 import type { Dictionary, DocColumns } from "./doc-columns.ts";
+import { withoutWww } from "./doc-filter.ts";
 import type { MatchResult } from "./index-query.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
+import { siteOfHost } from "./site-overlap.ts";
 import type { Visibility } from "./visibility.ts";
 
 /** Facet values shown to the user. */
@@ -28,6 +30,19 @@ export function commonest<F extends Facet>(counts: readonly F[], max: number): F
   return counts.toSorted(byCount).slice(0, max);
 }
 
+/** A host has the same pages with and without `www.`, so both make one value, in the commoner spelling. Commonest first. */
+export function bySite(hosts: readonly Facet[]): Facet[] {
+  const sites = Map.groupBy(hosts.toSorted(byCount), ({ value }) => siteOfHost(value));
+  const added = (a: Facet, b: Facet): Facet => ({ ...b, ...a, count: a.count + b.count });
+  return Array.from(sites.values(), (same) => same.reduce(added)).sort(byCount);
+}
+
+/** All spellings of the commonest sites. */
+export function commonestHosts(hosts: readonly Facet[], max: number): Facet[] {
+  const kept = new Set(commonest(bySite(hosts), max).map(({ value }) => siteOfHost(value)));
+  return hosts.filter(({ value }) => kept.has(siteOfHost(value))).sort(byCount);
+}
+
 /**
  * Shortens facets for the user, and names those that have more values.
  *
@@ -37,8 +52,9 @@ export function shownFacets(counted: MatchResult["facets"]): Pick<SearchResult, 
   const cutFacets: FacetName[] = [];
   const shown = (name: FacetName): readonly Facet[] => {
     const [max, cutFrom] = name === "year" ? [SHOWN_YEARS, SHOWN_YEARS] : [SHOWN_VALUES, COUNTED_VALUES];
-    if (counted[name].length >= cutFrom) cutFacets.push(name);
-    return commonest(counted[name].slice(0, max), max);
+    const values = name === "host" ? bySite(counted.host) : counted[name];
+    if (values.length >= cutFrom) cutFacets.push(name);
+    return commonest(values.slice(0, max), max);
   };
   const facets = {
     host: shown("host"),
@@ -67,6 +83,16 @@ function top(counts: Uint32Array, name: (key: number) => string, max: number): F
     last = found.at(-1) ?? last;
   }
   return commonest(found, max);
+}
+
+function topHosts(counts: Uint32Array, hosts: Dictionary, max: number): Facet[] {
+  const best = top(counts, (id) => hosts.value(id), 2 * max).map(({ value }) => value);
+  const spellings = new Set(best.flatMap((host) => [host, withoutWww(host), `www.${withoutWww(host)}`]));
+  const found = Array.from(spellings, (value) => ({ value, count: counts[hosts.find(value) ?? -1] ?? 0 }));
+  return commonestHosts(
+    found.filter(({ count }) => count > 0),
+    max,
+  );
 }
 
 /** How many documents have each value of each attribute, by its number. */
@@ -230,6 +256,25 @@ function countSingly(
   }
 }
 
+/** A filter finds a page by any of its texts, so a page also counts in the types and languages of its older ones. */
+function countOlderTexts(
+  matches: Uint32Array,
+  { docs, starts, next }: FoundPages,
+  idOf: (doc: number) => number,
+  counts: Uint32Array,
+): void {
+  /** By value: the page that was last counted for it, from 1. */
+  const lastCounted = new Uint32Array(counts.length);
+  for (let index = 0; index < docs.length; index += 1) {
+    lastCounted[idOf(docs[index] ?? 0)] = index + 1;
+    for (let at = next?.[starts?.[index] ?? 0]; at; at = next?.[at]) {
+      const value = idOf(matches[at] ?? 0);
+      if (lastCounted[value] !== index + 1) counts[value] = (counts[value] ?? 0) + 1;
+      lastCounted[value] = index + 1;
+    }
+  }
+}
+
 /** The years in which each page is counted, by its id. */
 export function yearsOfPages({ docs, newest }: FoundDocs, columns: DocColumns, visibility: YearSource) {
   const page = columns.hitPages.ids;
@@ -243,7 +288,7 @@ export function yearsOfPages({ docs, newest }: FoundDocs, columns: DocColumns, v
 }
 
 /**
- * Counts each page once, by its newest matching document, and in all its years.
+ * Counts each page once, by its newest matching document, and in all its years, types and languages.
  *
  * @param values - maximum number of values per facet other than the year; the commonest are kept
  */
@@ -259,11 +304,13 @@ export function countFacets(
   const years = new YearCounts(found, columns, visibility);
   const isPlain = pages.docs.length === found.docs.length && found.newest === undefined;
   if (!isPlain) countSingly(pages, columns, counts.yearSet, years);
+  for (const name of pages.docs.length < found.docs.length ? (["mime", "language"] as const) : [])
+    countOlderTexts(found.docs, pages, (doc) => columns.kindOf(doc)[name], counts[name]);
   const topOf = (byId: Uint32Array, names: Dictionary): Facet[] => top(byId, (id) => names.value(id), values);
   return {
     total: pages.docs.length,
     facets: {
-      host: topOf(counts.host, hosts),
+      host: topHosts(counts.host, hosts, values),
       type: topOf(counts.mime, mimes),
       language: topOf(counts.language, languages),
       year: top(years.total(counts.yearSet), String, SHOWN_YEARS),

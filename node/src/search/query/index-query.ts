@@ -158,6 +158,7 @@ export interface PageRange {
 
 /** A page of hits, with what was counted for all. */
 export interface MatchResult extends MatchCounts {
+  readonly level: Level;
   readonly hits: readonly (PresentedDocument & Pick<RankedDocument, "score" | "simhash">)[];
   /** Number of documents that the caller may see. */
   readonly documents: number;

@@ -155,6 +155,7 @@ export class Matcher {
           .present(query, evaluated, [...scores.keys()])
           .flatMap((document) => ({ ...document, ...(scores.get(document.doc) ?? UNRANKED) })),
         ...this.#counts(last, evaluated, COUNTED_VALUES),
+        level: last.level,
         documents: statistics.documents,
         lastDocument: query.upTo ?? this.columns.maxDoc,
         corrections: this.#corrections(query, evaluated, deadlineMs),

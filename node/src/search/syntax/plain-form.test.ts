@@ -91,6 +91,7 @@ test("operators in the query of a peer stay words, as in earlier versions", () =
 
 test("only filters that every hit passes can be removed, and the rest keeps its meaning", () => {
   expect(understoodQuery("(year:2014 AND a) AND type:pdf AND (b OR site:b.org)")).toEqual({
+    query: expect.objectContaining({ isBoolean: true }) as object,
     text: "a AND type:pdf AND (b OR site:b.org) year:2014",
     isAmbiguous: false,
     unusedWildcards: [],
@@ -123,6 +124,13 @@ test.each([
     '"C++" C# title:AT&T 50% author:smith [a TO b] /mb.t/',
     ["C++", "C#", "AT&T", "50%", "author:smith", "[a", "b]", "/mb.t/"],
   ],
+  ['author:"Ann Lee" by:(a OR b) dc.title:x _exists_:y z:1', ["author:", "by:", "dc.title:x", "_exists_:y", "z:1"]],
+  ["a ! b XOR c PRE/3 .NET @home § 5 title: fern", ["!", "XOR", "PRE/3", ".NET", "@home", "§", "title:"]],
+  ["site:a.org/b?id=7 site:a.org:8080 site:*.a.org/b", ["site:a.org/b?id=7", "site:a.org:8080", "site:*.a.org/b"]],
+  ["site:a.org/*/b url:a.org/* type:p?f lang:en^2", ["site:a.org/*/b", "url:a.org/*", "type:p?f", "lang:en^2"]],
+  ["a * title:*", ["*"]],
+  ["-herons -type:pdf", ["-herons"]],
+  ["-a site:*.a.org site:a.org:443 site:a.org:81/~b/* type:*.pdf url:a.org/?b a.org:80/b", []],
   ['near "NEAR" Smith & Sons e-mail it\'s 12:30 note: https://a.org/?b=c&d url:a.org/%20 (a OR b)', []],
 ])("in %s, these are not searched as typed: %j", (typed, words) => {
   expect(understoodQuery(typed).unusedSyntax).toEqual(words);
@@ -130,6 +138,7 @@ test.each([
 
 test.each([
   ["https://www.Town.example/Choir/", "example,town)/choir", ["example,town)/choir/", "example,town)/choir?"]],
+  ["https://town.example:443//choir", "example,town)/choir", ["example,town)/choir"]],
   ["town.example:8080/choir*", "example,town:8080)/choir", ["example,town:8080)/choir"]],
 ])("site:%s keeps its path", (site, key, prefixes) => {
   expect(parseQuery(`a site:${site}`).filters).toMatchObject([{ field: "host", below: { key, prefixes } }]);

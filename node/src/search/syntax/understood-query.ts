@@ -1,10 +1,10 @@
 /** Writes a typed query as it was understood, for notes to the reader and for links that change its filters. Pure. */
 
 import type { Expression } from "../../archive/services/search-services.ts";
-import { type Token, tokensOf } from "../../protocol/query-tokens.ts";
+import { type PartToken, tokensOf } from "../../protocol/query-tokens.ts";
 import { SearchError } from "../errors.ts";
 import { visitWords, withoutInvisible } from "../text/tokens.ts";
-import { fold, joined, leavesOf } from "./expression.ts";
+import { fold, joined, leavesOf, negationOf } from "./expression.ts";
 import { plainText } from "./plain-form.ts";
 import {
   isAboutYears,
@@ -14,10 +14,13 @@ import {
   readQuery,
   type TypedQuery,
   textOf,
+  WORD_CHARACTER,
 } from "./typed-query.ts";
 
 export interface UnderstoodQuery {
-  /** It finds the same pages, and a further filter can be appended. A filter by year is outside all operators. */
+  /** Absent if the query is invalid. */
+  readonly query?: TypedQuery;
+  /** It finds the same pages. A filter by year is outside all operators. */
   readonly text: string;
   /** Whether a reader may have meant other brackets than those in `text`. */
   readonly isAmbiguous: boolean;
@@ -34,15 +37,29 @@ const REMOVABLE: ReadonlySet<string | undefined> = new Set(["host", "type", "lan
 /** An invalid query stays as it is. */
 export function understoodQuery(typed: string): UnderstoodQuery {
   try {
-    const query = readQuery(typed);
+    const read = readQuery(typed);
+    const searched = searchedExclusions(read.required.filter(hasText));
+    const required = read.required.filter(hasText).map((one) => (searched.includes(one) ? negationOf(one) : one));
+    const query = { ...read, required };
     const unusedWildcards = query.required.flatMap((one) => leavesOf(one)).flatMap(unusedWildcardsOf);
-    const unusedSyntax = [...new Set(tokensOf(typed).flatMap(unusedSyntaxOf))];
+    const foreign = tokensOf(typed).flatMap((token) => (token.kind === "part" ? unusedSyntaxOf(token, typed) : []));
+    const unusedSyntax = [...new Set([...foreign, ...searched.map((one) => plainText([one]))])];
     const { isAmbiguous } = query;
-    return { text: written(query), isAmbiguous, unusedWildcards, unusedSyntax, filters: filtersOf(query) };
+    return { query, text: written(query), isAmbiguous, unusedWildcards, unusedSyntax, filters: filtersOf(query) };
   } catch (error) {
     if (!(error instanceof SearchError)) throw error;
     return { text: typed, isAmbiguous: false, unusedWildcards: [], unusedSyntax: [], filters: [] };
   }
+}
+
+/** Punctuation alone, as in `Smith & Sons`, is not searched for. */
+const hasText = (expression: Expression<Part>): boolean =>
+  leavesOf(expression).some((part) => kindOf(part) !== "words" || WORD_CHARACTER.test(part.value));
+
+/** In a query that only excludes, the words are searched for: `-v` is probably the name of an option. */
+function searchedExclusions(required: readonly Expression<Part>[]): readonly Expression<Part>[] {
+  const parts = required.flatMap((one) => leavesOf(one));
+  return parts.every(({ negated }) => negated) ? parts.filter((part) => kindOf(part) === "words") : [];
 }
 
 /** A final `?` ends a question, and one before `name=` belongs to an address. */
@@ -61,17 +78,32 @@ function unusedWildcardsOf(part: Part): readonly string[] {
   return isWord ? [] : [value];
 }
 
-const SYMBOL = /[\p{S}#&%[\]{}\\]/u;
-/** `NEAR/5`, a field that does not exist, `!word`, and `/expression/`. */
-const OTHER_SYNTAX = /^(?:(?:NEAR|ADJ|AROUND|WITHIN)(?![\p{L}])|W\/\d|\p{L}[\p{L}_]+:[^/]|!.|\/.+\/$)/u;
+/** Also the signs that begin `.NET` and `@name`. */
+const SYMBOL = /[\p{S}#&%§[\]{}\\]|^[.@]\p{L}/u;
+/** `NEAR`, `W/5`, a field that does not exist or has no value, `!word`, `/expression/`, and a `*` alone. */
+const OTHER_SYNTAX = [
+  /^(?:O?NEAR|ADJ|AROUND|WITHIN|XOR)(?!\p{L})/u,
+  /^(?:w|pre|near)\/\d/i,
+  /^[\p{L}_][\p{L}\p{N}_]*(?::.|(?:\.[\p{L}_]+)+:\D)/u,
+  /^(?:host|site|url|title|type|lang|year|tag):$/i,
+  /^!|^\/.+\/$|^\*+$/,
+];
 const ADDRESS = /:\/\/|\?.+=/;
+/** A wildcard, a boost, a distance or an expression. */
+const FILTER_SYNTAX = /\*|^[^./]*\?|[~^][\d.]*$|^\/.+\/$/;
 
-function unusedSyntaxOf(token: Token): readonly string[] {
-  if (token.kind !== "part" || kindOf(token) !== "words") return [];
-  return token.values
+function unusedSyntaxOf({ field, values, isQuoted, shortened }: PartToken, typed: string): readonly string[] {
+  if (shortened !== undefined) return [`${field}:${shortened}`];
+  if (kindOf({ field }) !== "words")
+    return values.filter((value) => !isQuoted && FILTER_SYNTAX.test(value)).map((value) => `${field}:${value}`);
+  // Before a space, a colon is punctuation.
+  const isField = (word: string) =>
+    /\p{L}:$/u.test(word) && ['"', "“", "("].some((mark) => typed.includes(word + mark));
+  const isOther = (word: string) => isField(word) || OTHER_SYNTAX.some((pattern) => pattern.test(word));
+  return values
     .flatMap((value) => value.split(/\s+/))
     .filter((word) => word !== "&" && !ADDRESS.test(word))
-    .filter((word) => SYMBOL.test(word) || (!token.isQuoted && OTHER_SYNTAX.test(word)));
+    .filter((word) => SYMBOL.test(word) || (!isQuoted && isOther(word)));
 }
 
 function filtersOf(query: TypedQuery): UnderstoodQuery["filters"] {
@@ -87,7 +119,7 @@ function filtersOf(query: TypedQuery): UnderstoodQuery["filters"] {
   );
 }
 
-function written({ required, isBoolean }: TypedQuery): string {
+export function written({ required, isBoolean }: TypedQuery): string {
   if (!isBoolean) return plainText(required);
   const years = required.filter(isAboutYears);
   const others = required.filter((one) => !years.includes(one));

@@ -1,4 +1,5 @@
 /** All tags of a collection, and the pages and files that have one of them. Pure. */
+import { namesOfTag } from "../../../archive/edits/tags.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
@@ -30,14 +31,17 @@ ${all.length === 0 ? html`<p class="empty">${t.empty}</p>` : html`<h2>${t.all}</
   return pageOf({ language, title, main, query: "", collections: [collection] });
 }
 
-/** All tags with the number of pages and files that have them, by name. */
+/** All tags with the number of pages and files that they find, by name. */
 function countsOf(
   { pages, files }: TaggedItems,
   language: Language,
 ): readonly (readonly [tag: string, count: number])[] {
   const counts = new Map<string, number>();
-  for (const { tags } of [...pages, ...files]) for (const tag of tags) counts.set(tag, (counts.get(tag) ?? 0) + 1);
-  return [...counts].toSorted(([one], [other]) => one.localeCompare(other, language));
+  const items = [...pages, ...files];
+  for (const { tags } of items)
+    for (const name of new Set(tags.flatMap(namesOfTag))) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const all = [...new Set(items.flatMap(({ tags }) => tags))].sort((one, other) => one.localeCompare(other, language));
+  return all.map((tag) => [tag, counts.get(tag.toLowerCase()) ?? 0]);
 }
 
 function taggedList(collection: string, { tag, tagged }: NonNullable<TagsPage["having"]>, language: Language): Html {

@@ -2,6 +2,10 @@
 
 import type { Facet, FederatedResponse, FoundCollection } from "../../../archive/services/search-services.ts";
 import { SORT_ORDERS } from "../../../model/search/search-results.ts";
+import { withoutWww } from "../../../search/query/doc-filter.ts";
+import { MIN_MATCHES } from "../../../search/query/relaxation.ts";
+import { narrowedQuery } from "../../../search/syntax/narrowed-query.ts";
+import type { TypedQuery } from "../../../search/syntax/typed-query.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -78,27 +82,47 @@ export function activeFilters(
 const FIELDS = { host: "host", type: "type", language: "lang" } as const;
 const VALUE_NAMES = { host: (host: string) => host, type: typeName, language: languageName };
 
+/**
+ * The filter that finds the pages of a host without those of its subdomains. With `www.`, it finds both spellings and nothing
+ * else. An address of numbers has no subdomains.
+ */
+function onlyHost(host: string, { facets, cutFacets }: FederatedResponse): string {
+  const mayHaveSubdomains = cutFacets?.includes("host") || facets.host.some(({ value }) => value.endsWith(`.${host}`));
+  return mayHaveSubdomains && withoutWww(host) === host && !/[\d\]]$/.test(host) ? `www.${host}` : host;
+}
+
+type Level = FederatedResponse["level"];
+
+/** Counted pages may lack one word. If they are few, the narrower search adds those that lack more. */
+export const mayShowMore = ({ count }: Facet, level: Level): boolean => level === 1 && count < MIN_MATCHES;
+
 export function facetLinks(
   link: SearchLink,
-  { facets, cutFacets = [], collections: found }: FederatedResponse,
+  query: TypedQuery,
+  response: FederatedResponse,
   names: Names,
   language: Language,
 ): Html | undefined {
   const t = TEXTS[language];
+  const { facets, cutFacets = [], collections: found, level } = response;
+  const hasAllWords = level === undefined;
   const inText = (["host", "type", "language"] as const).map((kind) => {
     const usable = facets[kind].filter(({ value }) => !/[\s"()]/.test(value));
-    return facet(kind, { values: usable, isCut: cutFacets.includes(kind) }, language, ({ value }) => ({
-      label: VALUE_NAMES[kind](value, language) ?? value,
-      to: { ...link, q: `${link.q} ${FIELDS[kind]}:${value}` },
-    }));
+    return facet(kind, { values: usable, isCut: cutFacets.includes(kind), level }, language, ({ value }) => {
+      const filter = { field: FIELDS[kind], value: kind === "host" ? onlyHost(value, response) : value };
+      return {
+        label: VALUE_NAMES[kind](value, language) ?? value,
+        to: { ...link, q: narrowedQuery(query, { filter, hasAllWords }) },
+      };
+    });
   });
   const values =
     found?.flatMap((one) => (one.count > 0 ? { ...one, label: foundName(one, names) } : [])) ??
     (facets.collection ?? []).map((one) => ({ ...one, label: names.nameOf(one.value) }));
-  const listed = { values, isCut: cutFacets.includes("collection") };
+  const listed = { values, isCut: cutFacets.includes("collection"), level };
   const collections = facet("collection", listed, language, ({ value, label }) => ({
     label,
-    to: { ...link, collection: [value] },
+    to: { ...link, q: narrowedQuery(query, { hasAllWords }), collection: [value] },
   }));
   const shown = [collections, ...inText].filter((each) => each !== undefined);
   if (shown.length === 0) return undefined;
@@ -110,7 +134,7 @@ type Kind = keyof Texts["search"]["facets"];
 /** One value for all hits narrows nothing. */
 function facet<F extends Facet>(
   kind: Kind,
-  { values, isCut }: { readonly values: readonly F[]; readonly isCut: boolean },
+  { values, isCut, level }: { readonly values: readonly F[]; readonly isCut: boolean; readonly level: Level },
   language: Language,
   choiceOf: (value: F) => { readonly label: string; readonly to: SearchLink },
 ): Html | undefined {
@@ -119,7 +143,7 @@ function facet<F extends Facet>(
   const items = values.map((value) => {
     const { count, isEstimate } = value;
     const number = FORMATS[language].number(count);
-    const shown = isEstimate === true ? t.estimate(number) : number;
+    const shown = isEstimate === true ? t.estimate(number) : `${mayShowMore(value, level) ? "≥" : ""}${number}`;
     const { label, to } = choiceOf(value);
     return html`<li><a href="${firstPagePath(to)}" rel="nofollow"><bdi>${label}</bdi> <span class="count">${shown}</span></a></li>`;
   });

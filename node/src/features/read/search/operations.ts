@@ -29,7 +29,8 @@ export const SEARCH_OPERATIONS = {
     run: async ({ readerFor }, query, { caller, requestId, signal }) => {
       const search = searchOf(query, readerFor(caller), requestId);
       const [result, sites] = await Promise.all([searchArchives(search, signal), matchingSites(search, signal)]);
-      return { ...withReading(result, query.q), ...sites };
+      const { level: _level, ...response } = withReading(result, query.q);
+      return { ...response, ...sites };
     },
   }),
 };

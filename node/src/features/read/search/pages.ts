@@ -1,12 +1,7 @@
 /** The page of search results: hits, filters and coverage. Pure. */
 
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
-import type {
-  ArchiveReport,
-  Facet,
-  FederatedHit,
-  FederatedResponse,
-} from "../../../archive/services/search-services.ts";
+import type { ArchiveReport, FederatedHit, FederatedResponse } from "../../../archive/services/search-services.ts";
 import type { MatchingSite } from "../../../archive/services/site-list.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { omittedArchives } from "../../../model/search/omitted-archives.ts";
@@ -34,7 +29,7 @@ import {
 } from "./filter-items.ts";
 import { omissionNote, partlyIndexedNote } from "./omissions/omission-items.ts";
 import { spanOf, timeline } from "./timeline.ts";
-import { yearChart } from "./year-chart-items.ts";
+import { type CountedYears, yearChart } from "./year-chart-items.ts";
 
 /** Hits per page. */
 export const HITS = 20;
@@ -61,8 +56,7 @@ export interface SearchPage extends Names {
   readonly captured: readonly (readonly string[])[];
   /** This archive's id. */
   readonly self: string;
-  /** Matching pages by year, without the query's filter by year. */
-  readonly years: readonly Facet[];
+  readonly years: CountedYears;
 }
 
 export function searchPage(page: SearchPage, language: Language): string {
@@ -105,7 +99,8 @@ function fileBox({ files, moreFiles, nameOf }: SearchPage, language: Language): 
 
 function results(page: SearchPage, response: FederatedResponse, language: Language): Html {
   const { link } = page;
-  const understood = { ...link, q: page.understood.text };
+  const { query, text: q } = page.understood;
+  const understood = { ...link, q };
   const span = spanOf(page.captured.flat());
   const hits = response.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
   const hasTimelines = page.captured.some((times) => times.length > 1);
@@ -115,10 +110,10 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
 ${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${withoutIndex(page, response, language)}${stillIndexing(page, response, language)}${opening(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
-${yearChart(understood, page.years, language)}
+${query && yearChart(understood, query, page.years, language)}
 <p class="facts results-notes">${page.watched && watchLink(page.watched, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
-${facetLinks(understood, response, page, language)}
+${query && facetLinks(understood, query, response, page, language)}
 <div class="results-list">
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}
@@ -302,10 +297,11 @@ function hitItem(hit: FederatedHit, page: SearchPage, times: Html | undefined, l
   const { collection, timestamp, url } = isHere ? (hit.here ?? hit) : { ...hit, collection: ALL_ARCHIVES };
   const title = hit.title.trim() === "" ? hit.url : hit.title;
   const name = collection === ALL_ARCHIVES ? hit.foundIn && foundName(hit.foundIn, page) : page.nameOf(collection);
-  const captures = capturesOf(hit, language);
   const facts = [
     html`<strong>${FORMATS[language].date(hit.timestamp)}</strong>`,
-    hit.isOutOfReach ? captures : html`<a href="${calendarPath(collection, url)}">${captures}</a>`,
+    // The calendar also has the captures without text, such as redirects and errors, so the count is not its link.
+    capturesOf(hit, language),
+    hit.isOutOfReach ? undefined : html`<a href="${calendarPath(collection, url)}">${t.allCaptures}</a>`,
     name && t.inCollection(name),
     holdersOf(hit, page, language),
     hit.isOutOfReach ? t.outOfReach : undefined,

@@ -2,7 +2,7 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { Facet, FederatedResponse } from "../../../archive/archive.ts";
+import type { FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import type { Reader, Search } from "../../../archive/reader.ts";
 import type { NamedCapture } from "../../../archive/services/raw-capture-service.ts";
@@ -23,6 +23,7 @@ import type { ConsoleRoutesOptions } from "../../services.ts";
 import { rowLimitOf } from "../exports/row-limit.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
+import type { CountedYears } from "./year-chart-items.ts";
 import { withoutYears, yearsIn } from "./year-filter-items.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
@@ -65,7 +66,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
       self: options.nodeId(),
       peerName: options.peerName,
       nameOf: shownNamesOf(request),
-      years: allYears ?? found.answer?.facets.year ?? [],
+      years: allYears ?? { counts: found.answer?.facets.year ?? [], level: found.answer?.level },
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
   });
@@ -90,12 +91,13 @@ async function unfilteredYears(
   search: Search,
   understood: string,
   signal: AbortSignal,
-): Promise<readonly Facet[] | undefined> {
+): Promise<CountedYears | undefined> {
   const q = withoutYears(understood);
   // Excluded words alone would be searched for.
   if (yearsIn(understood).length === 0 || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
   const all = await search.run(signal, { q, offset: 0, limit: 1 }).catch(() => undefined);
-  return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
+  const counts = all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
+  return counts && { counts, level: all?.level };
 }
 
 async function addressesOf(

@@ -19,6 +19,9 @@ import { sitePage, unknownSitePage } from "./site-page.ts";
 const Site = { collection: CollectionName, host: Type.String({ minLength: 1, maxLength: 2048 }) };
 const SiteQuery = Type.Object({ ...Site, q: Type.Optional(Type.String({ maxLength: 700 })) });
 
+const filterOf = (host: string, path: string): string =>
+  path === "" ? `host:${plainHost(host).replace(/:\d+$/, "")}` : `site:${plainHost(host)}${path}`;
+
 export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => {
   const { access, callerOf, readerFor, deadlineMs } = options;
 
@@ -29,11 +32,9 @@ export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app,
       const caller = callerOf(request);
       const { name } = access.readable(caller, request.query.collection);
       const [host, { q }] = [typedHost(request.query.host), request.query];
-      if (q !== undefined) {
-        const filter = `host:${plainHost(host).replace(/:\d+$/, "")}`;
-        return sendRedirect(reply, searchPath({ q: `${filter} ${q}`, collection: [name] }));
-      }
       const path = parseSite(request.query.host).site?.path ?? "";
+      if (q !== undefined)
+        return sendRedirect(reply, searchPath({ q: `${filterOf(host, path)} ${q}`, collection: [name] }));
       const signal = deadlineSignal(request, deadlineMs);
       const { site, isUpdating, continuesAt } = await readerFor(caller).site(name, host + path, signal);
       if (site === undefined && continuesAt !== undefined && !isUpdating)

@@ -39,8 +39,9 @@ export function sitePage(page: ShownSite, language: Language): string {
   const { date, day, number } = FORMATS[language];
   const { collection, site } = page;
   const { host, path = "", front, frontState } = site;
-  // A search can be limited to a host, but not to a prefix.
-  const searchLabel = path === "" ? t.searchLabel : t.searchHost(shownHost(host));
+  // A search can be limited to a path, but not to the parameters of a page.
+  const hasQuery = path.includes("?");
+  const searchLabel = hasQuery ? t.searchHost(shownHost(host)) : t.searchLabel;
   // `front` is the latest full capture, and revisits may follow it.
   const latest =
     frontState === "kept" ? pagePath(collection, front.timestamp, front.url) : latestPath(collection, front.url);
@@ -54,7 +55,7 @@ ${catalogueFields(page, language)}${frontState && html`<p class="notice">${t.may
 <dl class="site-facts">${figure(t.first, date(site.first))}${figure(t.last, date(site.last))}${figure(t.pages, number(site.pages))}${figure(t.captures, number(site.captures))}</dl>
 <p class="actions"><a class="button" href="${latest}">${frontState === "kept" ? t.openOf(day(front.timestamp)) : t.open}</a><a rel="bookmark" href="${sitePath(collection, addressOfSite(site))}">${t.permalink}</a>${page.isWritable ? html`<a href="${notesPath(collection, host + path)}">${t.edit}</a>` : undefined}</p>
 <form class="search" action="${SITE_PATH}" role="search" aria-label="${searchLabel}"><label for="in-site">${searchLabel}</label>
-<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="host" value="${host}">
+<input type="hidden" name="collection" value="${collection}"><input type="hidden" name="host" value="${hasQuery ? host : host + path}">
 <input id="in-site" name="q" type="search" required maxlength="700"><button class="minor">${t.search}</button></form></div>
 <a class="site-window" href="${latest}" tabindex="-1" aria-hidden="true">${sitePicture(collection, site)}</a></div>
 ${timeline(page, language)}
@@ -108,7 +109,7 @@ function mainPages({ collection, site }: ShownSite, language: Language): Html {
   const items = site.mainPages.map(({ url, timestamp, captures }, at) => {
     const path = decodedPath(url.replace(/^[a-z]+:\/\/[^/?]*\/?/i, "/"));
     return html`<li><div><a href="${pagePath(collection, timestamp, url)}" dir="auto">${titles[at] || path}</a><span class="site-host">${path}</span></div>
-<a class="facts" href="${calendarPath(collection, url)}">${t.captures(captures)}</a></li>`;
+<span class="facts">${t.captures(captures)} · <a href="${calendarPath(collection, url)}">${t.site.calendar}</a></span></li>`;
   });
   const all = calendarPath(
     collection,
