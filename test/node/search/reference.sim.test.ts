@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, test } from "vitest";
 import { MirrorArchive } from "../../testkit/federation/mirror-archives.ts";
 import { testSeed } from "../../testkit/seeded-random.ts";
 import {
+  expectNothingDropped,
   expectNotices,
   expectPartialMatches,
   expectSameFirstTen,
@@ -25,6 +26,7 @@ describe("translations of a README", () => {
 
   test("a search finds the same pages as a scan", () => expectSamePages(judged, [judged.single], 150));
   test("partial matches follow if few pages have all words", () => expectPartialMatches(judged, [judged.single], 15));
+  test("no part of a query is dropped without a notice", () => expectNothingDropped(judged, [judged.single], 2));
   test("only a query that is not answered as typed has a notice", () => expectNotices(judged.single));
   test("further pages and crawls change no other page's match", () => expectStableMatches(judged, 30));
 });
@@ -47,6 +49,7 @@ for (const { tags, pagesPerSite, queries } of [
 
     test("one archive finds the same pages as a scan", () => expectSamePages(judged, [judged.single], queries));
     test("so do three archives", () => expectSamePages(judged, three, queries));
+    test("they drop no part of a query", () => expectNothingDropped(judged, three, Math.ceil(queries / 150)));
     test("their first ten hits are those of one index", () => expectSameFirstTen(judged, three, queries / 5));
     test("one archive adds partial matches", () => expectPartialMatches(judged, [judged.single], queries / 10));
     test("three archives add the same", () => expectPartialMatches(judged, three, queries / 10));

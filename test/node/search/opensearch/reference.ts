@@ -3,8 +3,10 @@ import { expect, test } from "vitest";
 import { sha256Of } from "../../../testkit/clients/uploads.ts";
 import { MirrorArchive } from "../../../testkit/federation/mirror-archives.ts";
 import { testSeed } from "../../../testkit/seeded-random.ts";
+import { expectCountsOfClicks, expectWatchedFilters, storeCountedPages } from "../clicked-counts.ts";
 import { warcOf } from "../reference/crawls.ts";
 import {
+  expectNothingDropped,
   expectNotices,
   expectPartialMatches,
   expectSameFirstTen,
@@ -34,6 +36,7 @@ export function referenceCases({ newIndex }: OpenSearchUnderTest): void {
     expect(await searchesOf(single)).toBeGreaterThan(queries);
     await expectPartialMatches(judged, [single], queries / 10);
     await expectNotices(single);
+    await expectNothingDropped(judged, [single], Math.ceil(queries / 150));
     if (isFederated) {
       const { a, b, c } = await MirrorArchive.startApart(cleanUp, ["a", "b", "c"]);
       await switchToOpenSearch(b);
@@ -67,6 +70,18 @@ export function referenceCases({ newIndex }: OpenSearchUnderTest): void {
       .slice(1)
       .map((row) => row.split('","')[1] ?? "");
     expect([listed.toSorted(), headers["results-incomplete"]]).toEqual([urls.toSorted(), undefined]);
+  });
+
+  test("a count equals what its link shows, and watches keep their filters", async () => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { single } = await MirrorArchive.startApart(cleanUp, ["single"]);
+    await switchToOpenSearch(single);
+    await storeCountedPages(single);
+    // OpenSearch cannot count the pages of two spellings of a host together.
+    expect((await expectCountsOfClicks(single)).filter((estimate) => !/host:www\.uni|site:uni/.test(estimate))).toEqual(
+      [],
+    );
+    await expectWatchedFilters(single);
   });
 
   test("OpenSearch finds the same pages as a scan", () => compare(5, 100, false));

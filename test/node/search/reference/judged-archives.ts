@@ -8,6 +8,7 @@ import { type Crawled, type Crawls, crawledAgain, crawlsOf, EMBARGO_SECONDS, isV
 import type { RealPages } from "./real-pages.ts";
 import { type Capture, type Query, type ReferenceSearch, referenceSearch } from "./reference-search.ts";
 import { QueryMaker, type SeededQuery, typed } from "./seeded-queries.ts";
+import { syntaxQueries } from "./typed-syntax.ts";
 
 const COLLECTION = "web";
 /** With fewer pages, a search by relevance adds those that lack words. */
@@ -22,6 +23,7 @@ export interface Judged {
   readonly crawls: Crawls;
   readonly search: ReferenceSearch;
   readonly queries: QueryMaker;
+  readonly random: () => number;
 }
 
 export async function judgedArchive(single: MirrorArchive, pages: RealPages, seed: number): Promise<Judged> {
@@ -30,7 +32,7 @@ export async function judgedArchive(single: MirrorArchive, pages: RealPages, see
   await fill(single, crawls);
   const visible = await visibleTexts(single, crawls);
   expect(new Set(visible.map(({ language }) => language)).size).toBeGreaterThanOrEqual(5);
-  return { single, pages, crawls, search: referenceSearch(visible), queries: new QueryMaker(visible, random) };
+  return { single, pages, crawls, search: referenceSearch(visible), queries: new QueryMaker(visible, random), random };
 }
 
 /** Spreads the same captures over three archives. They meet afterwards, so that no summary of a peer is out of date. */
@@ -184,6 +186,25 @@ export async function expectPartialMatches(
       return differences(await allHits(inTurn(archives, at), q, "relevance"), expected, "relevance");
     },
   );
+}
+
+const SYNTAX_NOTICE = /was not (?:searched as typed|read as a wildcard)/;
+
+/** A query in the manual's syntax equals the scan. One in Lucene's does too, or gets a notice or a refusal. */
+export async function expectNothingDropped(
+  judged: Judged,
+  archives: readonly MirrorArchive[],
+  rounds: number,
+): Promise<void> {
+  await expectNoDifference(syntaxQueries(judged.queries, judged.random, rounds), async ({ q, tree, isOwn }, at) => {
+    // An order by date has only strict matches.
+    const found = await allHits(inTurn(archives, at), q, "newest").catch((error: unknown) => {
+      if (isOwn || !String(error).includes("bad-query")) throw error;
+    });
+    if (found === undefined) return [];
+    if (SYNTAX_NOTICE.test(found.notice ?? "")) return isOwn ? [`a needless notice: ${found.notice}`] : [];
+    return tree === undefined ? ["no notice"] : differences(found, judged.search(tree), "newest");
+  });
 }
 
 /** A wildcard that is not a prefix gives a notice, and a query that is answered in full gives none. */

@@ -81,6 +81,17 @@ export class QueryMaker {
     return [...words.values()];
   }
 
+  /** Two words that follow each other in a page, and its URL. */
+  neighbours(): { readonly words: readonly [string, string]; readonly url: URL } {
+    for (;;) {
+      const { text, url } = this.#pick(this.#captures);
+      const runs = this.#runs(text);
+      const at = Math.floor(this.#random() * runs.length);
+      const [first = "", second] = runs.slice(at, at + 2);
+      if (second !== undefined && !JAPANESE.test(first + second)) return { words: [first, second], url: new URL(url) };
+    }
+  }
+
   #combination(depth: number): Query {
     const part = () => (depth > 1 && this.#random() < 0.4 ? this.#combination(depth - 1) : this.#leaf());
     const first = this.#words();
