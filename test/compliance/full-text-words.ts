@@ -66,9 +66,11 @@ export function fullTextWordsCompliance(name: string, make: () => Promise<FullTe
       "communities-centres": "b",
       'title:"theories"': "a",
       "title:theories": "a b",
-      "centre -communism": "",
+      "centre -communism": "b",
+      "centre -commun*": "",
       'centre -"communism"': "b",
-      'centre AND NOT ("communism" AND studied)': "b",
+      'centre AND NOT ("communism" AND studies)': "b",
+      'centre AND NOT ("communism" AND studied)': "a b",
       "communities AND studied": "a",
     });
     expect((await candidatesOf(archive, '"aids"')).isInexact).not.toBe(true);
@@ -141,7 +143,7 @@ export function fullTextWordsCompliance(name: string, make: () => Promise<FullTe
       page("c", "וכשבירושלים", "he"),
       page("d", `${PROSE.en} ${PROSE.en} לירושלים`),
     ]);
-    await expectHits(archive, { ירושלים: "a b c", '"ירושלים"': "a", בירושלים: "b c", "ארוחת -ירושלים": "" });
+    await expectHits(archive, { ירושלים: "a b c", '"ירושלים"': "a", בירושלים: "b c", "ארוחת -ירושלים": "b c" });
     expect((await rankedPaths(archive, "ירושלים"))[0]).toBe("a");
     expect((await marksOf(archive, "ירושלים")).toSorted()).toEqual(["בירושלים", "וכשבירושלים", "ירושלים"]);
   });
