@@ -67,7 +67,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
       self: options.nodeId(),
       peerName: options.peerName,
       nameOf: shownNamesOf(request),
-      years: allYears ?? { counts: found.answer?.facets.year ?? [], level: found.answer?.level },
+      years: allYears ?? yearsOf(found.answer),
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
   });
@@ -86,6 +86,11 @@ async function runSearch(
     return { answer: undefined, refusal: problem.message };
   }
 }
+
+const yearsOf = (found: FederatedResponse | undefined): CountedYears => ({
+  counts: found?.facets.year ?? [],
+  level: found?.level,
+});
 
 /** With a filter by year, a second search counts all years for the chart. `undefined`: there is none, or it failed. */
 async function unfilteredYears(
