@@ -2,8 +2,10 @@
  * Tags that people gave to pages and files. A tag such as `author: Jane Smith` is a field with a value, and is found by either. A page is an
  * address: all its captures have the same tags.
  */
+
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
+import { namesOfTag } from "../../model/collections/tag-names.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import type { CachedEdits, Edit, EditService, NewEdit } from "./edits.ts";
@@ -24,12 +26,6 @@ export type TagSubject = { readonly url: string } | { readonly file: string };
 
 export const TAGS = "tags";
 const isStored = lazyValidator(StoredSchema);
-
-/** The texts in lower case that find a tag: `Place: Kew` is found by `place` and by `place: kew`. */
-export function namesOfTag(tag: string): readonly string[] {
-  const parts = tag.toLowerCase().split(": ");
-  return parts.map((_part, at) => parts.slice(0, at + 1).join(": "));
-}
 
 export class Tags {
   readonly #edits: Pick<EditService, "write">;

@@ -6,12 +6,12 @@
 
 import type { Facet, SearchResult } from "../../archive/archive.ts";
 import type { FacetName, FoundCollection } from "../../archive/services/search-services.ts";
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import { pageHashOf, unpackPageHashes } from "../../protocol/page-hashes.ts";
 import { type LevelMessage, SEARCH_LIMITS, type StatsMessage } from "../../protocol/search-messages.ts";
 import { bySite, COUNTED_VALUES, commonest, shownFacets } from "../../search/query/facets.ts";
 import type { Level } from "../../search/query/index-query.ts";
-import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { siteOfHost } from "../../search/query/site-overlap.ts";
 import { hitsByValue, keyOf, type Leaf, type LeafHit } from "./leaf-response.ts";
 import { pageKeyOf } from "./page-keys.ts";

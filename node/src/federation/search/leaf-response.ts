@@ -7,6 +7,7 @@
 import { surt } from "../../archive/captures/surt.ts";
 import type { FacetName } from "../../archive/services/search-services.ts";
 import type { Withheld } from "../../archive/withdrawals/withheld.ts";
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { type Omission, parseOmission } from "../../model/search/text-omissions.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import {
@@ -20,7 +21,6 @@ import {
   type StatsMessage,
 } from "../../protocol/search-messages.ts";
 import { type HitKey, SCORER } from "../../search/query/ranking.ts";
-import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { escapeHtml } from "../../search/query/snippet.ts";
 import { ANALYZER } from "../../search/text/analyzer.ts";
 

@@ -4,6 +4,7 @@
  * order in which responses arrive does not matter. Pure.
  */
 
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { countOf, joinSamples, unpackSample } from "../../protocol/document-samples.ts";
 import type { FeaturesMessage, StatsMessage } from "../../protocol/search-messages.ts";
 import { tieBreakerOf } from "../../search/index/tie-breaker.ts";
@@ -19,7 +20,6 @@ import {
   WINDOW,
   weightsOf,
 } from "../../search/query/ranking.ts";
-import { MIN_MATCHES } from "../../search/query/relaxation.ts";
 import { type Diverse, diversify } from "../../search/query/shown-hits.ts";
 import { STEMMERS } from "../../search/text/stemmers.ts";
 import { type CollectionOf, countPages, hasMoreMatches, type PageCounts } from "./counts.ts";

@@ -1,7 +1,8 @@
 /** Lists all matches of a query from OpenSearch without ranking them. Each call returns one part, and where to continue. */
+
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import type { IndexQuery, Level, ListedMatch, ListPosition, MatchList } from "../query/index-query.ts";
 import { BROKEN_LIST } from "../query/index-query.ts";
-import { MIN_MATCHES } from "../query/relaxation.ts";
 import { onePerPayload } from "../query/shown-captures.ts";
 import { shownSightings } from "./captures.ts";
 import type { StoredDocument } from "./documents.ts";

@@ -4,6 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import { type DateOrder, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { COUNTED_VALUES, MERGED_FACET_VALUES } from "../query/facets.ts";
@@ -32,7 +33,6 @@ import {
   WINDOW,
   weightsOf,
 } from "../query/ranking.ts";
-import { MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
 import { stemLanguagesOf } from "../syntax/query-clauses.ts";
 import { correctionsOf } from "./corrections.ts";

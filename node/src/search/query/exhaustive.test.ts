@@ -9,6 +9,7 @@ import { expect, test } from "vitest";
 import { randomNumbers } from "../../../../test/bench/synthetic-pages.ts";
 import { pageEntry } from "../../../../test/testkit/search/page-entry.ts";
 import { tempDir } from "../../../../test/testkit/temp-dir.ts";
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { countOf, sampleOf } from "../../protocol/document-samples.ts";
 import { IndexWriter } from "../index/index-writer.ts";
 import { POSITIONS } from "../index/postings.ts";
@@ -19,7 +20,7 @@ import { positionFeatures } from "./features.ts";
 import type { Clause, CollectionScope, IndexQuery } from "./index-query.ts";
 import { Matcher } from "./matcher.ts";
 import { rankHits, roughScore, weightsOf } from "./ranking.ts";
-import { levelsOf, MIN_MATCHES, plainGroupsAt } from "./relaxation.ts";
+import { levelsOf, plainGroupsAt } from "./relaxation.ts";
 import { diversify } from "./shown-hits.ts";
 
 /** The commonest first. No stemmer changes them. */

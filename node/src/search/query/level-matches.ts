@@ -2,11 +2,13 @@
  * Finds which documents match a query, and how strictly. Each clause (a word or phrase) gives lists of documents. The
  * lists of each group of clauses become a set of bits, and the matches of all levels are combinations of these sets.
  */
+
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import type { DocColumns } from "./doc-columns.ts";
 import type { DocFilter } from "./doc-filter.ts";
 import { addDocs, type DocSet, docsOf, intersect, overlapWith, removeDocs, setBytes } from "./doc-sets.ts";
 import type { Level } from "./index-query.ts";
-import { levelsOf, MIN_MATCHES } from "./relaxation.ts";
+import { levelsOf } from "./relaxation.ts";
 import type { ResolvedClause, ResolvedGroup, ResolvedQuery } from "./resolve.ts";
 import { asNumbers, withScratchBytes } from "./scratch-bytes.ts";
 import { type SequenceSource, sequenceMatches } from "./sequences.ts";

@@ -5,8 +5,6 @@
  */
 import type { Level } from "./index-query.ts";
 
-/** With fewer matching pages, a looser level is tried. */
-export const MIN_MATCHES = 10;
 /** Queries with this many plain words are tried with "all but one" before "any". */
 const ALL_BUT_ONE = { least: 3, most: 8 } as const;
 

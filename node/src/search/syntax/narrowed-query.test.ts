@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { narrowedQuery } from "./narrowed-query.ts";
+import { narrowerOf } from "./narrowed-query.ts";
 import { understoodQuery } from "./understood-query.ts";
 
 test.each([
@@ -15,5 +15,5 @@ test.each([
 ])("%s is narrowed to %s", (typed, narrowed) => {
   const { query } = understoodQuery(typed);
   const filter = { field: "host", value: "a.org" } as const;
-  expect(query && narrowedQuery(query, { filter, hasAllWords: true })).toBe(narrowed);
+  expect(narrowerOf(query)?.({ filter, hasAllWords: true })).toBe(narrowed);
 });

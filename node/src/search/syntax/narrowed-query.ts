@@ -6,14 +6,19 @@ import { joined, leavesOf } from "./expression.ts";
 import { kindOf, kindOfAlternatives, type Part, type TypedQuery } from "./typed-query.ts";
 import { written } from "./understood-query.ts";
 
-export interface Narrowing {
+interface Narrowing {
   /** Absent if the search is narrowed outside its text, as to a collection. */
   readonly filter?: { readonly field: "host" | "type" | "lang" | "year"; readonly value: string };
   /** Whether all counted pages have all words. With fewer matches, a search would otherwise add pages that lack some. */
   readonly hasAllWords: boolean;
 }
 
-export function narrowedQuery(query: TypedQuery, { filter, hasAllWords }: Narrowing): string {
+export type Narrow = (narrowing: Narrowing) => string;
+
+export const narrowerOf = (query: TypedQuery | undefined): Narrow | undefined =>
+  query && ((narrowing) => narrowedQuery(query, narrowing));
+
+function narrowedQuery(query: TypedQuery, { filter, hasAllWords }: Narrowing): string {
   const words = query.required.filter((one) => kindOfAlternatives(one) === "words");
   const isBoolean = query.isBoolean || (hasAllWords && words.filter(mayBeLeftOut).length > 1);
   const required = filter ? withFilter(query.required, { ...filter, negated: false, isQuoted: false }) : query.required;

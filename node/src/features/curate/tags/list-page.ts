@@ -1,5 +1,5 @@
 /** All tags of a collection, and the pages and files that have one of them. Pure. */
-import { namesOfTag } from "../../../archive/edits/tags.ts";
+import { namesOfTag } from "../../../model/collections/tag-names.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";

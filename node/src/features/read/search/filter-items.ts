@@ -1,11 +1,9 @@
 /** The controls of the results page: order, facets and active filters. All are links. Pure. */
 
 import type { Facet, FederatedResponse, FoundCollection } from "../../../archive/services/search-services.ts";
-import { SORT_ORDERS } from "../../../model/search/search-results.ts";
-import { withoutWww } from "../../../search/query/doc-filter.ts";
-import { MIN_MATCHES } from "../../../search/query/relaxation.ts";
-import { narrowedQuery } from "../../../search/syntax/narrowed-query.ts";
-import type { TypedQuery } from "../../../search/syntax/typed-query.ts";
+import { plainHost } from "../../../contract/collections/site-address.ts";
+import { MIN_MATCHES, SORT_ORDERS } from "../../../model/search/search-results.ts";
+import type { Narrow } from "../../../search/syntax/narrowed-query.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { catalog, type Texts } from "../../../web/ui/catalog.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -88,7 +86,7 @@ const VALUE_NAMES = { host: (host: string) => host, type: typeName, language: la
  */
 function onlyHost(host: string, { facets, cutFacets }: FederatedResponse): string {
   const mayHaveSubdomains = cutFacets?.includes("host") || facets.host.some(({ value }) => value.endsWith(`.${host}`));
-  return mayHaveSubdomains && withoutWww(host) === host && !/[\d\]]$/.test(host) ? `www.${host}` : host;
+  return mayHaveSubdomains && plainHost(host) === host && !/[\d\]]$/.test(host) ? `www.${host}` : host;
 }
 
 type Level = FederatedResponse["level"];
@@ -98,7 +96,7 @@ export const mayShowMore = ({ count }: Facet, level: Level): boolean => level ==
 
 export function facetLinks(
   link: SearchLink,
-  query: TypedQuery,
+  narrow: Narrow,
   response: FederatedResponse,
   names: Names,
   language: Language,
@@ -112,7 +110,7 @@ export function facetLinks(
       const filter = { field: FIELDS[kind], value: kind === "host" ? onlyHost(value, response) : value };
       return {
         label: VALUE_NAMES[kind](value, language) ?? value,
-        to: { ...link, q: narrowedQuery(query, { filter, hasAllWords }) },
+        to: { ...link, q: narrow({ filter, hasAllWords }) },
       };
     });
   });
@@ -122,7 +120,7 @@ export function facetLinks(
   const listed = { values, isCut: cutFacets.includes("collection"), level };
   const collections = facet("collection", listed, language, ({ value, label }) => ({
     label,
-    to: { ...link, q: narrowedQuery(query, { hasAllWords }), collection: [value] },
+    to: { ...link, q: narrow({ hasAllWords }), collection: [value] },
   }));
   const shown = [collections, ...inText].filter((each) => each !== undefined);
   if (shown.length === 0) return undefined;

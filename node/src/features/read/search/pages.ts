@@ -5,6 +5,7 @@ import type { MatchingSite } from "../../../archive/services/site-list.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { omittedArchives } from "../../../model/search/omitted-archives.ts";
 import { MAX_PAGED_HITS } from "../../../model/search/search-results.ts";
+import type { Narrow } from "../../../search/syntax/narrowed-query.ts";
 import type { UnderstoodQuery } from "../../../search/syntax/understood-query.ts";
 import { errorNotice, joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -52,6 +53,8 @@ export interface SearchPage extends Names, AddressCaptures {
   readonly moreFiles: number;
   /** The query in its plain spelling, which shows its filters as they were applied. */
   readonly understood: UnderstoodQuery;
+  /** Writes the queries behind counts. Absent for an invalid query. */
+  readonly narrow: Narrow | undefined;
   /** Rows that the reader may export; absent: all. */
   readonly exportRows: number | undefined;
   /** When this archive captured each hit; empty for hits that only others have. */
@@ -107,9 +110,8 @@ function fileBox({ files, moreFiles, nameOf }: SearchPage, language: Language): 
 }
 
 function results(page: SearchPage, response: FederatedResponse, language: Language): Html {
-  const { link } = page;
-  const { query, text: q } = page.understood;
-  const understood = { ...link, q };
+  const { link, narrow } = page;
+  const understood = { ...link, q: page.understood.text };
   const span = spanOf(page.captured.flat());
   const hits = response.hits.map((hit, at) => hitItem(hit, page, timelineOf(page.captured[at] ?? [], span), language));
   const hasTimelines = page.captured.some((times) => times.length > 1);
@@ -119,10 +121,10 @@ function results(page: SearchPage, response: FederatedResponse, language: Langua
 <div class="results-head">
 <div class="results-bar">${summary(page, response, language)}${isSortable ? sortLinks(link, language) : undefined}</div>
 ${reading(page, language)}${unsupported(page, response, language)}${inexact(page, response, language)}${withoutOwn(link, response, language)}${switchedOff(page, response, language)}${withoutIndex(page, response, language)}${stillIndexing(page, response, language)}${opening(response, language)}${unsorted(link, response, language)}${activeFilters(understood, page.understood.filters, filterNames(response, page), language)}
-${query && yearChart(understood, query, page.years, language)}
+${narrow && yearChart(understood, narrow, page.years, language)}
 <p class="facts results-notes">${page.watched && watchLink(page.watched, language)}${hasTimelines ? html`<span>${TEXTS[language].timelines}</span>` : undefined}</p>
 </div>
-${query && facetLinks(understood, query, response, page, language)}
+${narrow && facetLinks(understood, narrow, response, page, language)}
 <div class="results-list">
 ${suggestion(link, response, language)}
 ${response.hits.length === 0 ? noResults(link, response, language) : html`<ol class="hits" start="${(link.offset ?? 0) + 1}">${hits}</ol>`}

@@ -7,6 +7,7 @@ import type { Caller } from "../../../archive/caller.ts";
 import type { Reader, Search } from "../../../archive/reader.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
+import { narrowerOf } from "../../../search/syntax/narrowed-query.ts";
 import { understoodQuery } from "../../../search/syntax/understood-query.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_SEARCH } from "../../../web/requests/declarations.ts";
@@ -56,6 +57,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
     const page = {
       ...shown,
       understood,
+      narrow: narrowerOf(understood.query),
       watched:
         searchQuery.elsewhere.length > 0 ? undefined : { ...asked, collection: collection && searchQuery.collections },
       exportRows: rowLimitOf(options.callerOf(request)),

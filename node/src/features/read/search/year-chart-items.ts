@@ -1,7 +1,6 @@
 /** The chart of matching pages by year. It is a list of links: each bar filters by its year. Pure. */
 import type { Facet, FederatedResponse } from "../../../archive/services/search-services.ts";
-import { narrowedQuery } from "../../../search/syntax/narrowed-query.ts";
-import type { TypedQuery } from "../../../search/syntax/typed-query.ts";
+import type { Narrow } from "../../../search/syntax/narrowed-query.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
@@ -23,7 +22,7 @@ export interface CountedYears {
 
 export function yearChart(
   link: SearchLink,
-  query: TypedQuery,
+  narrow: Narrow,
   { counts, level }: CountedYears,
   language: Language,
 ): Html | undefined {
@@ -39,7 +38,7 @@ export function yearChart(
     const isChosen = chosen.some(({ from, to }) => value >= from && value <= to);
     const isOnly = isChosen && chosen.every(({ from, to }) => from === value && to === value) && rest !== "";
     const narrowing = { filter: { field: "year", value }, hasAllWords: level === undefined } as const;
-    const path = firstPagePath({ ...link, q: isOnly ? rest : narrowedQuery(query, narrowing) });
+    const path = firstPagePath({ ...link, q: isOnly ? rest : narrow(narrowing) });
     const { pages, number } = labelsOf(year, level, language);
     const percent = Math.max(MIN_PERCENT, Math.round((100 * count) / largest));
     return html`<li><a href="${path}" title="${t.inYear(value, pages)}" rel="nofollow"${isChosen ? html` aria-current="true"` : undefined}>
