@@ -2,8 +2,10 @@
  * Tags that people gave to pages and files. A tag such as `author: Jane Smith` is a field with a value, and is found by either. A page is an
  * address: all its captures have the same tags.
  */
+
 import { createHash } from "node:crypto";
 import Type, { type Static } from "typebox";
+import { namesOfTag } from "../../model/collections/tag-names.ts";
 import { lazyValidator } from "../../platform/lazy-validator.ts";
 import { surt } from "../captures/surt.ts";
 import type { CachedEdits, Edit, EditService, NewEdit } from "./edits.ts";
@@ -56,11 +58,7 @@ export class Tags {
   /** What has a tag, or a field of this name. Letter case makes no difference. */
   having(collections: readonly string[], tag: string): readonly Tagged[] {
     const wanted = cleanTag(tag).toLowerCase();
-    const isWanted = (own: string): boolean => {
-      const text = own.toLowerCase();
-      return text === wanted || text.startsWith(`${wanted}: `);
-    };
-    return this.all(collections).filter(({ tags }) => tags.some(isWanted));
+    return this.all(collections).filter(({ tags }) => tags.flatMap(namesOfTag).includes(wanted));
   }
 
   /** Keys of the pages that have a tag. */

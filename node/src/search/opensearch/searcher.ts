@@ -4,6 +4,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { MIN_MATCHES } from "../../model/search/search-results.ts";
 import { countOf, packSample } from "../../protocol/document-samples.ts";
 import { type DateOrder, SEARCH_LIMITS } from "../../protocol/search-messages.ts";
 import { COUNTED_VALUES, MERGED_FACET_VALUES } from "../query/facets.ts";
@@ -32,7 +33,6 @@ import {
   WINDOW,
   weightsOf,
 } from "../query/ranking.ts";
-import { MIN_MATCHES } from "../query/relaxation.ts";
 import { chooseShown, diversify, matchesVisibleText } from "../query/shown-hits.ts";
 import { stemLanguagesOf } from "../syntax/query-clauses.ts";
 import { correctionsOf } from "./corrections.ts";
@@ -107,9 +107,8 @@ export class Searcher {
       session.isLate ? [] : correctionsOf(session, query, { languages, terms }),
     ]);
     const ranks = new Map(shown.map(({ doc, score, simhash }) => [doc, { score, simhash }]));
-    const { level: _level, ...counts } = levels.at(-1) ?? NO_MATCHES;
     return {
-      ...counts,
+      ...(levels.at(-1) ?? NO_MATCHES),
       hits: presented.flatMap((document) => {
         const rank = ranks.get(document.doc);
         return rank === undefined ? [] : { ...document, ...rank };
@@ -279,7 +278,7 @@ function withFewTerms(words: ResolvedWords, statistics: UnitFrequencies): Resolv
 }
 
 const NO_FACETS = { host: [], type: [], language: [], year: [], collection: [] };
-const NO_MATCHES = { level: 0, total: 0, totalIsLowerBound: true, facets: NO_FACETS };
+const NO_MATCHES = { level: 0, total: 0, totalIsLowerBound: true, facets: NO_FACETS } as const;
 
 interface LevelSearch {
   readonly query: IndexQuery;

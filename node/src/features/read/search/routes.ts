@@ -2,11 +2,12 @@
 
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import Type from "typebox";
-import type { Facet, FederatedResponse } from "../../../archive/archive.ts";
+import type { FederatedResponse } from "../../../archive/archive.ts";
 import type { Caller } from "../../../archive/caller.ts";
 import type { Reader, Search } from "../../../archive/reader.ts";
 import { ALL_ARCHIVES } from "../../../contract/collections/replay-path.ts";
 import { allCaptures } from "../../../model/captures/listed-captures.ts";
+import { narrowerOf } from "../../../search/syntax/narrowed-query.ts";
 import { understoodQuery } from "../../../search/syntax/understood-query.ts";
 import { COSTLY } from "../../../web/limits/limit-untrusted.ts";
 import { PUBLIC_SEARCH } from "../../../web/requests/declarations.ts";
@@ -23,6 +24,7 @@ import { addressCaptures } from "./address-captures.ts";
 import { matchingSites } from "./matching-sites.ts";
 import { HITS, type SearchPage, searchPage } from "./pages.ts";
 import { filterOfPrefix } from "./typed-address.ts";
+import type { CountedYears } from "./year-chart-items.ts";
 import { withoutYears, yearsIn } from "./year-filter-items.ts";
 
 /** An empty field is not an error, and external links may have additional parameters. */
@@ -55,6 +57,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
     const page = {
       ...shown,
       understood,
+      narrow: narrowerOf(understood.query),
       watched:
         searchQuery.elsewhere.length > 0 ? undefined : { ...asked, collection: collection && searchQuery.collections },
       exportRows: rowLimitOf(options.callerOf(request)),
@@ -66,7 +69,7 @@ export const searchPageRoutes: FastifyPluginAsyncTypebox<ConsoleRoutesOptions> =
       self: options.nodeId(),
       peerName: options.peerName,
       nameOf: shownNamesOf(request),
-      years: allYears ?? found.answer?.facets.year ?? [],
+      years: allYears ?? yearsOf(found.answer),
     };
     return sendPage(reply, (language) => searchPage({ ...page, link: { ...asked, collection } }, language));
   });
@@ -86,17 +89,23 @@ async function runSearch(
   }
 }
 
+const yearsOf = (found: FederatedResponse | undefined): CountedYears => ({
+  counts: found?.facets.year ?? [],
+  level: found?.level,
+});
+
 /** With a filter by year, a second search counts all years for the chart. `undefined`: there is none, or it failed. */
 async function unfilteredYears(
   search: Search,
   understood: string,
   signal: AbortSignal,
-): Promise<readonly Facet[] | undefined> {
+): Promise<CountedYears | undefined> {
   const q = withoutYears(understood);
   // Excluded words alone would be searched for.
   if (yearsIn(understood).length === 0 || !/(?:^|\s)[^-\s]/.test(q)) return undefined;
   const all = await search.run(signal, { q, offset: 0, limit: 1 }).catch(() => undefined);
-  return all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
+  const counts = all?.facets.year.map((year) => (all.notice === undefined ? year : { ...year, isEstimate: true }));
+  return counts && { counts, level: all?.level };
 }
 
 async function filesOf(
