@@ -14,13 +14,11 @@ import { routesAddedBy } from "../operations/route-calls.ts";
 
 const PAGE = "https://ferns.example/spores";
 const [FIRST, LAST] = ["20200102030405", "20210102030405"];
-const BODIES = ["<title>Ferns</title><p>Bracken grows.", "<title>Ferns</title><p>Maidenhair grows."];
+const BODIES = ["<title>Ferns</title><p>Bracken grows.", "<title>Ferns</title><p>Maidenhair grows."] as const;
 const version = (at: 0 | 1) =>
   gzipEach([warcRecord({ uri: PAGE, date: `202${at}-01-02T03:04:05Z`, block: httpResponse({ body: BODIES[at] }) })]);
 const url = encodeURIComponent(PAGE);
-const digest = createHash("sha256")
-  .update(BODIES[1] ?? "")
-  .digest("hex");
+const digest = createHash("sha256").update(BODIES[1]).digest("hex");
 
 /** What a visit shows if it has found the content. */
 type Visits = Readonly<Record<string, RegExp>>;
@@ -103,7 +101,7 @@ const DENIAL =
 
 async function start(stack: AsyncDisposableStack) {
   const { here, partner } = await MirrorArchive.startAll(stack, "here", { killable: "partner" });
-  for (const archive of [here, partner]) await archive.declare({ name: "default", access: "Public" });
+  for (const archive of [here, partner]) await archive.declare({ name: "default" });
   await world.pass("30s");
   return { here, partner };
 }
