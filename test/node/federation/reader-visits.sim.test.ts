@@ -100,7 +100,7 @@ const DENIAL =
   /not in the archive|not archived|not in the collection|Not found|was not found|in <a[^>]*>all archives|No archived page matches/;
 
 async function start(stack: AsyncDisposableStack) {
-  const { here, partner } = await MirrorArchive.startAll(stack, "here", { killable: "partner" });
+  const { here, partner } = await MirrorArchive.startAll(stack, "here", { killable: "partner", program: undefined });
   for (const archive of [here, partner]) await archive.declare({ name: "default" });
   await world.pass("30s");
   return { here, partner };
