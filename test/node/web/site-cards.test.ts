@@ -185,3 +185,20 @@ test("the report has the bytes of each site's records, and follows new and withd
   for (const asked of [path, path.replace("?", ".csv?")]) expect((await read(asked)).status).toBe(401);
   expect((await read("/_site/report?collection=counted")).url).toContain("/login");
 });
+
+test("the button of a site that has closed or moved opens its last working front page", async () => {
+  await setRules("ended");
+  const ends = { open: {}, gone: { status: 404 }, broken: { status: 503 }, moved: { status: 301 } };
+  for (const [name, http] of Object.entries(ends)) {
+    const block = httpResponse({ ...http, headers: { Location: "http://new.example/" } });
+    const later = gzipEach([warcRecord({ uri: `http://${name}.example/`, date: "2022-01-01T00:00:00Z", block })]);
+    await archive.upload(Buffer.concat([member(`${name}.example/`, {}), later]), "ended");
+  }
+  expect(await cards("ended")).toHaveLength(4);
+  for (const name of Object.keys(ends)) {
+    const [time, label] = name === "open" ? ["", "latest capture"] : ["20200304050607/", "capture of 4 March 2020"];
+    expect(await textOf(`/_site?collection=ended&host=${name}.example`)).toContain(
+      `href="/ended/${time}http://${name}.example/">Open the ${label}`,
+    );
+  }
+});

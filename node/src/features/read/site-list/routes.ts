@@ -1,8 +1,10 @@
 /** `/_site`: the page of a site. */
 
 import Type from "typebox";
+import type { ViewReader } from "../../../archive/reader.ts";
 import { parseSite } from "../../../contract/collections/site-address.ts";
 import { plainHost } from "../../../contract/settings/sites.ts";
+import { timestampOf } from "../../../model/captures/timestamp.ts";
 import { typedHost } from "../../../model/input/typed-host.ts";
 import { PUBLIC } from "../../../web/requests/declarations.ts";
 import { pageRoute } from "../../../web/requests/page-routes.ts";
@@ -47,8 +49,18 @@ export const siteListPageRoutes: Routes<OnAnyMember<FeatureNeeds>> = async (app,
         isWritable: access.isWritable(caller, name),
         isDownloadable: access.isDownloadable(caller, name),
       };
-      const page = { collection: name, site, ...rights };
+      const hasEnded = await isGone(readerFor(caller).local(name), site.front.url, signal);
+      const page = { collection: name, site, hasEnded, ...rights };
       return sendPage(reply, (language) => sitePage(page, language));
     },
   );
 };
+
+/** Whether the latest capture of a page is an error or a redirect. Only its record tells what a revisit shows. */
+async function isGone(view: ViewReader, url: string, signal: AbortSignal): Promise<boolean> {
+  const now = timestampOf(new Date());
+  await using opened = await view.nearest(now, url, signal).catch(() => undefined);
+  // An index-only mirror has no files.
+  const { status = 200 } = opened ?? (await view.bestLocal(url, now, signal)) ?? {};
+  return status >= 300 && status !== 304;
+}

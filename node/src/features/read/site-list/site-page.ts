@@ -30,6 +30,8 @@ export interface ShownSite extends SitePlace {
   readonly site: ListedSite & SiteDetails;
   readonly isWritable: boolean;
   readonly isDownloadable: boolean;
+  /** The latest capture of its front page is an error or a redirect. */
+  readonly hasEnded?: boolean;
 }
 
 const CHART_YEARS = 40;
@@ -42,17 +44,17 @@ export function sitePage(page: ShownSite, language: Language): string {
   // A search can be limited to a host, but not to a prefix.
   const searchLabel = path === "" ? t.searchLabel : t.searchHost(shownHost(host));
   // `front` is the latest full capture, and revisits may follow it.
-  const latest =
-    frontState === "kept" ? pagePath(collection, front.timestamp, front.url) : latestPath(collection, front.url);
+  const isKept = frontState === "kept" || page.hasEnded === true;
+  const latest = isKept ? pagePath(collection, front.timestamp, front.url) : latestPath(collection, front.url);
   const paragraphs = site.description.split(/\n{2,}/).filter((text) => text !== "");
   const figure = (label: string, value: Html | string) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
   const main = html`${trail(page, language)}<div class="site-head"><div>
 <h1 dir="auto">${siteTitle(site)}</h1>
 <p class="site-host">${shownAddress(site)}${site.featured ? html` <span class="site-featured">${SITE_TEXTS[language].featured}</span>` : undefined}</p>
 ${siteRelationLines(collection, site, language)}${paragraphs.map((text) => html`<p class="site-paragraph" dir="auto">${text}</p>`)}
-${catalogueFields(page, language)}${frontState && html`<p class="notice">${t.mayDiffer}</p>`}
+${catalogueFields(page, language)}${isKept || frontState ? html`<p class="notice">${t.mayDiffer}</p>` : undefined}
 <dl class="site-facts">${figure(t.first, date(site.first))}${figure(t.last, date(site.last))}${figure(t.pages, number(site.pages))}${figure(t.captures, number(site.captures))}</dl>
-<p class="actions"><a class="button" href="${latest}">${frontState === "kept" ? t.openOf(day(front.timestamp)) : t.open}</a><a rel="bookmark" href="${sitePath(collection, addressOfSite(site))}">${t.permalink}</a>${page.isWritable ? html`<a href="${notesPath(collection, host + path)}">${t.edit}</a>` : undefined}</p>
+<p class="actions"><a class="button" href="${latest}">${isKept ? t.openOf(day(front.timestamp)) : t.open}</a><a rel="bookmark" href="${sitePath(collection, addressOfSite(site))}">${t.permalink}</a>${page.isWritable ? html`<a href="${notesPath(collection, host + path)}">${t.edit}</a>` : undefined}</p>
 <form class="search" action="${SITE_PATH}" role="search" aria-label="${searchLabel}"><label for="in-site">${searchLabel}</label>
 <input type="hidden" name="collection" value="${collection}"><input type="hidden" name="host" value="${host}">
 <input id="in-site" name="q" type="search" required maxlength="700"><button class="minor">${t.search}</button></form></div>
