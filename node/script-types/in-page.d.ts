@@ -16,6 +16,8 @@ interface RewrittenPage {
   /** The time of the capture that this one stands in for. */
   readonly askedAt?: string;
   readonly texts: Readonly<Record<string, NoticeTexts>>;
+  /** Only pages on the hosts of sites learn which one the reader has selected. */
+  readonly language?: undefined;
   readonly notice?: PageNotice;
   /** Set in workers and frames that a script has created. */
   readonly archiveOrigin?: string;

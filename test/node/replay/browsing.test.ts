@@ -210,6 +210,7 @@ test.skipIf(!hasBrowser())(
     expect(await body.locator("#place").textContent()).toBe(`/app/second ?x=1 ${new URL(origin).host}`);
     expect(JSON.parse(await tab.title())).toEqual({
       archivestream: "page",
+      collection: "default",
       url: `${origin}/app/second?x=1`,
       timestamp: "20260102030405",
       title: "A page",

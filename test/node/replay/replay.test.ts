@@ -323,3 +323,29 @@ test.each([
   expect((await archive.get(`/default/2026oe_/${uri}`)).text).toBe(shown);
   expect((await archive.get(`/default/2026oe_/${uri}`, { range: "bytes=-2" })).text).toBe(shown.slice(-2));
 });
+
+const IN_FRAME = { "sec-fetch-dest": "iframe" };
+
+test.each([
+  ["a.pdf", { "Content-Type": "application/pdf; qs=0.9" }],
+  ["b.pdf", { "Content-Type": "application/octet-stream" }],
+  ["c.doc", { "Content-Type": "application/msword" }],
+  ["%3Cb%3Ed", { "Content-Type": "application/x-pdf", "Content-Disposition": 'inline; filename="d.pdf"' }],
+])("a browser gets a card for the document %s, and a program gets the file", async (name, headers) => {
+  const uri = `http://papers.example.org/${name}`;
+  await replayed(uri, [warcRecord({ uri, date: NOW, block: httpResponse({ headers, body: "damaged" }) })]);
+  const card = await archive.get(`/default/2026mp_/${uri}`, IN_FRAME);
+  expect(card.headers["content-security-policy"]).toMatch(/^sandbox (?!.*same-origin)/);
+  expect(card.text).toContain(`>${name.replace("%3Cb%3E", "&lt;b&gt;")}</h1>`);
+  expect(card.text).toContain("7 bytes");
+  const saved = await archive.get(/href="([^"]+)"/.exec(card.text)?.[1] ?? "", IN_FRAME);
+  expect([saved.text, saved.headers["content-security-policy"]]).toEqual(["damaged", "sandbox"]);
+  expect(saved.headers["content-disposition"]).toBe(name.endsWith("d") ? 'attachment; filename="d.pdf"' : "attachment");
+  expect((await archive.get(`/default/2026mp_/${uri}`)).text).toBe("damaged");
+});
+
+test("only browsers are led on from a link into an archive that was not captured", async () => {
+  const path = `/default/2026mp_/https://web.archive.org/web/2014/${ELSEWHERE}absent`;
+  expect((await archive.get(path)).status).toBe(404);
+  expect((await archive.get(path, IN_FRAME)).headers["location"]).toBe(`/default/20140101000000mp_/${ELSEWHERE}absent`);
+});

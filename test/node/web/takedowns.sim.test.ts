@@ -52,6 +52,29 @@ async function withBackups(stack: AsyncDisposableStack, owner: MirrorArchive) {
   return { destination, backUp };
 }
 
+test("the form reads a link to a capture as its page, unless that link was captured itself", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  const captured = `https://web.archive.org/web/2014/${at("anna")}`;
+  const copy = gzipEach([warcRecord({ uri: captured, block: httpResponse() })]);
+  await owner.api.upload(Buffer.concat([FILE, copy]), collection);
+  const user = await owner.user();
+  const understood = async (link: string) => {
+    const { text } = await user.get(`${FORM}&address=${encodeURIComponent(link)}`);
+    return /type="hidden" name="address" value="([^"]*)"/.exec(text)?.[1];
+  };
+  for (const link of [
+    `https://archive.example/town/20260102030405/${at("ann?utm_source=mail#photo")}`,
+    `https://archive.example/town/*/${at("ann")}`,
+    `https://archive.example/_cite?url=${at("ann")}&time=20260102030405&digest=sha256:00`,
+    "http://20260102030405---town-example---s443---town.localhost:8080/ann",
+    `https://web.archive.org/web/2014/${at("ann")}`,
+  ])
+    expect(await understood(link), link).toBe(at("ann"));
+  expect(await understood(captured)).toBe(captured);
+});
+
 test("the preview offers what belongs to a page, and only what is ticked goes with it", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

@@ -11,6 +11,7 @@ const TYPES: Readonly<Record<string, string>> = {
   css: "text/css",
   js: "text/javascript",
   m3u8: "application/vnd.apple.mpegurl",
+  pdf: "application/pdf",
   png: "image/png",
   svg: "image/svg+xml",
   swf: "application/x-shockwave-flash",

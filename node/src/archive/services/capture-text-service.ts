@@ -32,6 +32,8 @@ export interface ComparedText {
 }
 
 export interface CaptureText extends ComparedText {
+  /** Of a PDF or office file, as in search hits. It is not compared. Untrusted; may be empty. */
+  readonly title?: string;
   /** Equal for captures with the same blocks and links, whatever their markup. */
   readonly id: string;
   /** The capture lacks its end, so that even one with the same bytes may be of another page. */

@@ -10,7 +10,8 @@ const NOTICE_STYLE = `
   button { padding: 0 0.4em; border: 0; background: none; color: inherit; font: inherit; cursor: pointer; }
 `;
 const offeredTags = Object.keys(page.texts);
-const [noticeLanguage = "en"] = (navigator.readerLanguages ?? navigator.languages)
+const [noticeLanguage = "en"] = [page.language ?? [], navigator.readerLanguages ?? navigator.languages]
+  .flat()
   .flatMap((tag) => (tag in page.texts ? tag : offeredTags.filter((one) => one.split("-")[0] === tag.split("-")[0])))
   .concat(offeredTags);
 const noticeTexts = /** @type {NoticeTexts} */ (page.texts[noticeLanguage]);

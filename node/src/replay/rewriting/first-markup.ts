@@ -13,7 +13,10 @@ const sourceOf = (files: readonly URL[]): string =>
 const PATCHES = ["patches", "browser"].map((part) => new URL(`../in-page-${part}.js`, import.meta.url));
 const VARIANTS = new URL("../variants/in-page-variants.js", import.meta.url);
 /** For pages in a frame of the archive. */
-export const PRINTING = new URL("../printing/in-page-print.js", import.meta.url);
+export const FRAMED_PARTS = [
+  new URL("../printing/in-page-print.js", import.meta.url),
+  new URL("../notice/in-page-documents.js", import.meta.url),
+];
 /** Pages have these in every replay mode. */
 const LAST_PARTS = sourceOf([
   new URL("../notice/in-page-notice.js", import.meta.url),
@@ -32,7 +35,7 @@ const pageScript = scriptElement(`const settings = document.currentScript;
 settings.remove();
 (function runInPage(page) {
 ${BUILT_IN}${sourceOf([...PATCHES, VARIANTS])}${partsOf("tokens script addresses requests database code")}if (isWorker) return;
-${sourceOf([PRINTING])}${partsOf("styles markup elements sprites late place editors frames windows memory")}${LAST_PARTS}})(JSON.parse(settings.dataset.page));
+${sourceOf(FRAMED_PARTS)}${partsOf("styles markup elements sprites late place editors frames windows memory")}${LAST_PARTS}})(JSON.parse(settings.dataset.page));
 `);
 
 /** A script element. Its code is long and the same in every page, so responses share one copy of its bytes. */

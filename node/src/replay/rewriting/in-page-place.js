@@ -24,8 +24,8 @@ const reportedUrl = () => {
 /** Reports the page's location to the parent frame. */
 const tell = () => {
   if (!isOutermost || outside === window) return;
-  const timestamp = page.askedAt ?? page.timestamp;
-  outside.postMessage({ archivestream: "page", url: reportedUrl(), timestamp, title: document.title }, "*");
+  const { collection, askedAt: timestamp = page.timestamp } = page;
+  outside.postMessage({ archivestream: "page", collection, url: reportedUrl(), timestamp, title: document.title }, "*");
 };
 
 /**

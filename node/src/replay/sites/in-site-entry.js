@@ -76,7 +76,7 @@ const reportToArchive = () => {
     const isFirst = location.pathname + location.search === firstPath;
     const url = isFirst ? firstUrl + location.hash : originalAddress(location.href);
     archivePage.postMessage(
-      { archivestream: "page", url, timestamp: page.askedAt ?? page.capturedAt },
+      { archivestream: "page", collection: page.collection, url, timestamp: page.askedAt ?? page.capturedAt },
       page.space.archive,
     );
   };

@@ -22,6 +22,7 @@
  * @property {{ name: Record<string, string>, color: string, holder?: string, isFirst: boolean, isLast: boolean, isTrial?: boolean, workedAt?: string }} [toolbar]
  * @property {string} policy
  * @property {{ path: string, hasPlugin: boolean }} flash
+ * @property {string | undefined} [language] - the one that the reader has selected in the archive
  * @property {boolean} [isBlank]
  * @property {string} [site] - on the replay host: `COLLECTION/TIME/ORIGIN`
  * @property {string} [referringOrigin] - on the replay host: of the site that led to this page
@@ -35,6 +36,8 @@ const page = JSON.parse(element.dataset.page);
 // biome-ignore lint/correctness/noUnusedVariables: for the scripts that run after this one
 const source = element.textContent;
 element.remove();
+// A frame with an opaque origin may not read cookies.
+if (origin !== "null") page.language ??= /(?:^|; )archivestream-language=([\w-]+)/.exec(document.cookie)?.[1];
 const suffix = `.${page.space.domain}`;
 const isShared = page.space.isShared === true;
 const ownHost = `${page.space.scheme}//${isShared ? page.space.domain : page.own.label + suffix}`;

@@ -15,6 +15,23 @@ const rewriteAttribute = (element, name) => {
   if (shown !== address) setAttribute.call(element, name, /** @type {string} */ (shown));
 };
 
+/**
+ * Changes an attribute until the browser has acted on it.
+ * @param {Element} element
+ * @param {string} name
+ * @param {string} value
+ */
+const setBriefly = (element, name, value) => {
+  const before = getAttribute.call(element, name);
+  if (before === value) return;
+  setAttribute.call(element, name, value);
+  setTimeout(() => {
+    if (getAttribute.call(element, name) !== value) return;
+    if (before === null) element.removeAttribute(name);
+    else setAttribute.call(element, name, before);
+  });
+};
+
 /** @param {Event} event */
 const linkOf = (event) =>
   /** @type {HTMLAnchorElement[]} */ (event.composedPath()).find(
@@ -122,10 +139,28 @@ for (const name of ["pushState", "replaceState"]) {
   );
 }
 
+/**
+ * Passes the reader's language on to the host of another site, which has its own cookies.
+ * @param {string} address
+ */
+const withLanguage = (address) => {
+  const url = page.language === undefined || isShared || window !== top ? undefined : parse(address);
+  if (!url?.host.endsWith(suffix) || url.origin === ownHost || url.pathname.startsWith(OWN)) return address;
+  return `${url.origin}${OWN}language?is=${page.language}&page=${encodeURIComponent(url.href)}${url.hash}`;
+};
+// A link to a new tab causes no `navigate` event. The page's own listeners have seen it by now.
+for (const type of ["click", "auxclick"]) {
+  addEventListener(type, (event) => {
+    const link = linkOf(event);
+    const address = link && getAttribute.call(link, "href");
+    if (link && address) setBriefly(link, "href", withLanguage(address));
+  });
+}
+
 // Catches `location = …` and any other navigation.
 window.navigation?.addEventListener("navigate", (event) => {
   const { url } = event.destination;
-  const shown = shownAddress(url);
+  const shown = event.formData === null ? withLanguage(shownAddress(url)) : shownAddress(url);
   if (shown === url || !event.cancelable) return;
   event.preventDefault();
   const move = event.navigationType === "replace" ? "replace" : "assign";

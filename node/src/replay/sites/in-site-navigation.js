@@ -48,22 +48,6 @@ const openIn = (frame, address) => {
 };
 
 /**
- * Changes an attribute until the browser has acted on it.
- * @param {Element} element
- * @param {string} name
- * @param {string} value
- */
-const setBriefly = (element, name, value) => {
-  const before = getAttribute.call(element, name);
-  if (before === value) return;
-  setAttribute.call(element, name, value);
-  setTimeout(() => {
-    if (getAttribute.call(element, name) !== value) return;
-    if (before === null) element.removeAttribute(name);
-    else setAttribute.call(element, name, before);
-  });
-};
-/**
  * Acts after the page's listeners, unless they cancel the event.
  * @param {Event} event - at the start of its capturing phase
  * @param {() => void} act

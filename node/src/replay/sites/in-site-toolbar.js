@@ -75,22 +75,24 @@ const toolbarTargets = () => {
   const [first = time, last = time] = [time, page.askedAt ?? time].sort();
   /** @type {(to: string, isEnd: boolean | undefined) => string | undefined} */
   const step = (to, isEnd) =>
-    isLoaded && isEnd ? undefined : tool("/_compare/step", { time: to === "previous" ? first : last, to });
+    isLoaded && isEnd
+      ? undefined
+      : tool("/_compare/step", { time: to === "previous" ? first : last, to }) + location.hash;
   const named = encodeURIComponent(isShared ? `${OWN}open/${page.site}${toolbarPath()}` : toolbarPath());
   return {
     url,
     home: `${archive}/`,
     previous: step("previous", toolbar?.isFirst),
-    calendar: `${archive}/${collection}/*/${url}`,
+    calendar: `${archive}/${collection}/*/${url}${location.hash}`,
     next: step("next", toolbar?.isLast),
     change: step("change", toolbar?.isLast),
-    working: toolbar?.workedAt && `${archive}/${collection}/${toolbar.workedAt}/${page.url}`,
+    working: toolbar?.workedAt && `${archive}/${collection}/${toolbar.workedAt}/${page.url}${location.hash}`,
     compare: tool("/_compare", isLoaded ? { after: time } : {}),
     cite: tool("/_cite", { time, url: page.url }),
     about: tool("/_about", { time, url: page.url }),
     watch: tool("/_watch"),
     missing: `${OWN}missing?page=${named}`,
-    clock: `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${named}`,
+    clock: `${OWN}clock?is=${isAtPresent ? "capture" : "present"}&page=${named}${location.hash}`,
   };
 };
 /** @typedef {(parent: ParentNode, target: keyof ReturnType<typeof toolbarTargets>, properties: Partial<HTMLAnchorElement>) => HTMLAnchorElement} AddLink */

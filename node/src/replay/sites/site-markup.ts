@@ -4,7 +4,7 @@ import type { BrowserSettings } from "../../model/replay/browser-settings.ts";
 import { policySource, type SiteSpace, type SiteView, siteLabel } from "../../model/replay/site-host.ts";
 import type { FlashSettings } from "../flash/flash-settings.ts";
 import type { PageLocation } from "../rewriting/archived-addresses.ts";
-import { type PageScript, PRINTING, patchingScript } from "../rewriting/first-markup.ts";
+import { FRAMED_PARTS, type PageScript, patchingScript } from "../rewriting/first-markup.ts";
 
 /** In the order in which they run. */
 const PARTS = [
@@ -27,7 +27,7 @@ const FOR_REPLAY_HOST: ReadonlySet<string> = new Set(["entry", "navigation", "da
 
 const fileOf = (part: string): URL => new URL(`./in-site-${part}.js`, import.meta.url);
 const ownHostScript = patchingScript(PARTS.filter((part) => !FOR_REPLAY_HOST.has(part)).map(fileOf));
-const replayHostScript = patchingScript([PRINTING, ...PARTS.map(fileOf)]);
+const replayHostScript = patchingScript([...FRAMED_PARTS, ...PARTS.map(fileOf)]);
 
 export function siteMarkup(
   { collection, timestamp: capturedAt, url }: PageLocation,

@@ -2,7 +2,7 @@
 
 import { hash } from "node:crypto";
 import { isDocument } from "../../archive/captures/document-formats.ts";
-import type { ComparedText } from "../../archive/services/capture-text-service.ts";
+import type { CaptureText } from "../../archive/services/capture-text-service.ts";
 import { foldedWords } from "../../model/search/text-words.ts";
 import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
@@ -16,12 +16,12 @@ import { differenceOf } from "./text-difference.ts";
 export const main = await threadMain(() => {
   const documents = createDocumentReader();
 
-  async function textOf(input: ExtractionInput): Promise<ComparedText> {
+  async function textOf(input: ExtractionInput): Promise<Omit<CaptureText, "id">> {
     if (!isDocument(input.mime)) return blocksOfPage(input);
     const layout = isPdf(input.body) ? "printed" : "lines";
-    const { body, omission } = await documents.read(input.body, new AbortController().signal);
+    const { title, body, omission } = await documents.read(input.body, new AbortController().signal);
     const text = blocksOfLines(body, layout);
-    return { ...text, isCut: text.isCut || omission !== undefined };
+    return { ...text, title, isCut: text.isCut || omission !== undefined };
   }
 
   const calls: TextCalls = {

@@ -10,11 +10,15 @@ const COOKIE_LIFE_SECONDS = 365 * 24 * 60 * 60;
 export const LANGUAGE_HEADERS = "Accept-Language, Cookie";
 
 export function languageOf(request: Pick<FastifyRequest, "headers" | "appearance">): Language {
-  const { headers } = request;
   const { languages } = appearanceOf(request);
-  const cookies = headers.cookie?.split(/; */) ?? [];
-  const selected = languages.find((language) => cookies.includes(`${COOKIE}=${tagOf(language)}`));
-  return selected ?? preferredLanguage(headers["accept-language"] ?? "", languages) ?? languages[0] ?? "en";
+  const accepted = request.headers["accept-language"] ?? "";
+  return selectedLanguage(request) ?? preferredLanguage(accepted, languages) ?? languages[0] ?? "en";
+}
+
+/** `undefined` unless the reader has used the switch. */
+export function selectedLanguage(request: Pick<FastifyRequest, "headers" | "appearance">): Language | undefined {
+  const cookies = request.headers.cookie?.split(/; */) ?? [];
+  return appearanceOf(request).languages.find((language) => cookies.includes(`${COOKIE}=${tagOf(language)}`));
 }
 
 export function languageCookie(tag: string, pathPrefix: string): string {

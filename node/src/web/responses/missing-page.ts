@@ -23,19 +23,25 @@ export interface MissingPage {
 }
 
 /** Reports the page's location to the parent frame, as archived pages do. */
-const REPORT_SCRIPT =
-  'const p=JSON.parse(document.body.dataset.page);if(parent!==window)parent.postMessage({archivestream:"page",...p,title:document.title},"*")';
+export const REPORT_SCRIPT = new Html(
+  '<script>const p=JSON.parse(document.body.dataset.page);if(parent!==window)parent.postMessage({archivestream:"page",...p,title:document.title},"*")</script>',
+);
 const POLICY =
-  "sandbox allow-popups allow-popups-to-escape-sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
+  "sandbox allow-downloads allow-popups allow-popups-to-escape-sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'";
 
-export function sendMissingPage(reply: FastifyReply, missing: Omit<MissingPage, "archive">): FastifyReply {
+/** Sends a page of the archive in the place of an archived one. */
+export function sendInSandbox(reply: FastifyReply, page: string): FastifyReply {
   return reply
-    .code(404)
     .type("text/html; charset=utf-8")
     .header("Content-Security-Policy", POLICY)
     .header("Referrer-Policy", "no-referrer")
     .header("Cache-Control", "no-store")
-    .send(missingPage({ ...missing, archive: linkTo(reply.request, "") }, languageOf(reply.request)));
+    .send(page);
+}
+
+export function sendMissingPage(reply: FastifyReply, missing: Omit<MissingPage, "archive">): FastifyReply {
+  const page = missingPage({ ...missing, archive: linkTo(reply.request, "") }, languageOf(reply.request));
+  return sendInSandbox(reply.code(404), page);
 }
 
 export function missingPage(page: MissingPage, language: Language): string {
@@ -43,7 +49,7 @@ export function missingPage(page: MissingPage, language: Language): string {
   const t = PROBLEM_TEXTS[language].notArchived;
   const elsewhere = wider && archive + archivedPath(wider, `${timestamp}mp_`, url);
   // After a restricted redirect, the toolbar is still in the view of all archives, and would look the address up there.
-  const report = collection === PEER_ARCHIVES ? undefined : new Html(`<script>${REPORT_SCRIPT}</script>`);
+  const report = collection === PEER_ARCHIVES ? undefined : REPORT_SCRIPT;
   return html`<!doctype html>
 <html ${LANGUAGE_ATTRIBUTES[language]}>
 <meta charset="utf-8">

@@ -12,6 +12,8 @@ export const LAYOUT_TEXTS = catalog("layout");
 
 /** For pages that show work in progress: keeps a part of the page up to date. */
 export const LIVE_SCRIPT = html`<script>${pageScript(new URL("./live.js", import.meta.url))}</script>`;
+/** For pages whose links lead to captures of one address. */
+export const FRAGMENT_SCRIPT = html`<script>${pageScript(new URL("./keep-fragment.js", import.meta.url))}</script>`;
 const UNSAVED_SCRIPT = pageScript(new URL("./unsaved.js", import.meta.url));
 
 /** For pages with several forms: asks before one of them discards the input of another. */

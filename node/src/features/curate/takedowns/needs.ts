@@ -23,6 +23,7 @@ export const NEEDS = [
   "pageFiles",
   "peerName",
   "policyProgress",
+  "readerFor",
   "services",
   "siteRecords",
   "stored",

@@ -9,8 +9,8 @@ import { joined, table, urlText } from "../../../web/ui/elements.ts";
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
-import { LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
-import { COMPARE_PATH, calendarPath, comparePath, pagePath } from "../../../web/ui/paths.ts";
+import { FRAGMENT_SCRIPT, LIVE_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
+import { COMPARE_PATH, calendarPath, citePath, comparePath, pagePath } from "../../../web/ui/paths.ts";
 import { holdersNotice, placeName } from "../../../web/ui/problem-page.ts";
 import { tagList, tagsPath } from "../../curate/tags/pages.ts";
 import { withdrawnPagesPath } from "../../curate/takedowns/pages/pages.ts";
@@ -78,7 +78,7 @@ ${otherArchivesNotices(page, language)}
 ${tagList(collection, page.tags, language)}
 <p class="actions">${links}</p>
 ${hasSeveral ? phraseForm(page, "", language) : undefined}
-${overview(page, language)}`;
+${overview(page, language)}${FRAGMENT_SCRIPT}`;
   const feed = feedOf({ url, collection: [collection] }, language);
   return pageOf({ language, title: t.title(url), main, query: url, feed });
 }
@@ -223,13 +223,21 @@ function list(page: CalendarPage, language: Language): Html {
     const change =
       measured.get(capture.timestamp) === capture ? changeOf(page, capture, listed[at - 1], language) : undefined;
     return html`<tr><td><a href="${capturePath(page, capture.timestamp, capture.url)}">${day(capture.timestamp)}, ${clockOf(capture.timestamp)}</a></td>
-<td>${change}</td><td>${statusOf(capture, language)}</td><td>${capture.mime === REVISIT ? t.revisit : capture.mime}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}</tr>`;
+<td>${change}</td><td>${statusOf(capture, language)}</td><td>${capture.mime === REVISIT ? t.revisit : capture.mime}</td>${hasPeers ? html`<td><bdi>${capture.holder ?? t.thisArchive}</bdi></td>` : undefined}
+<td>${citeLink(page, capture, language)}</td></tr>`;
   });
   const title = period.length === 8 ? day(period) : period || t.all;
   const { captured, status, type, content, archive } = t.columns;
   return html`<section id="list" class="capture-list" aria-labelledby="list-title"><h2 id="list-title">${title}</h2>
 ${inPeriod > listed.length ? html`<p>${t.truncated(listed.length, inPeriod)}</p>` : undefined}
-${table(title, [captured, content, status, type, ...(hasPeers ? [archive] : [])], rows)}</section>`;
+${table(title, [captured, content, status, type, ...(hasPeers ? [archive] : []), t.cite], rows)}</section>`;
+}
+
+/** On the host of a site, a file such as a PDF has no toolbar that could offer this. */
+function citeLink({ collection, others }: CalendarPage, capture: ListedCapture, language: Language): Html | undefined {
+  const { timestamp, url } = capture;
+  const path = citePath(others?.views.get(timestamp) ?? collection, timestamp, url);
+  return isRedirect(capture) ? undefined : html`<a href="${path}" rel="nofollow">${TEXTS[language].cite}</a>`;
 }
 
 const REVISIT = "warc/revisit";

@@ -7,7 +7,7 @@ import { errorNotice, successNotice, urlText } from "../../../web/ui/elements.ts
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
-import { pageOf } from "../../../web/ui/layout.ts";
+import { FRAGMENT_SCRIPT, pageOf } from "../../../web/ui/layout.ts";
 import { aboutPath, CITE_PATH, calendarPath, pagePath, viewLink } from "../../../web/ui/paths.ts";
 import type { Citation } from "./link.ts";
 import type { Copy, Resolution } from "./resolve.ts";
@@ -78,7 +78,7 @@ ${declaredHint(references, language)}${heading("APA", "apa")}
 ${heading("Chicago", "chicago")}
 <p class="reference" id="chicago">${references.chicago}</p>
 ${file("BibTeX", "bibtex")}
-${file("RIS", "ris")}${COPY_SCRIPT}`;
+${file("RIS", "ris")}${COPY_SCRIPT}${FRAGMENT_SCRIPT}`;
   return framed(title, main, language);
 }
 

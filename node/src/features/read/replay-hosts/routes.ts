@@ -8,10 +8,12 @@ import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
 import { ANONYMOUS } from "../../../archive/caller.ts";
+import type { ViewReader } from "../../../archive/reader.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { Purpose } from "../../../contract/collections/replay-path.ts";
+import { LANGUAGE_TAG } from "../../../contract/settings/appearance.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
-import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace } from "../../../model/replay/site-host.ts";
+import { archiveUrl, OPEN_PATH, readSiteName, type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
 import { ThreadError } from "../../../platform/threads/errors.ts";
 import { chooseCoding } from "../../../replay/accepted-coding.ts";
 import {
@@ -31,7 +33,7 @@ import { PRIVATE } from "../../../web/responses/cache-control.ts";
 import { bodyHeaders } from "../../../web/responses/capture-headers.ts";
 import { fitsHeader } from "../../../web/responses/header-budget.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
-import { type MissingPage, missingPage } from "../../../web/responses/missing-page.ts";
+import { missingPage } from "../../../web/responses/missing-page.ts";
 import { countPageView } from "../../../web/responses/page-views.ts";
 import { HttpProblem } from "../../../web/responses/problem.ts";
 import { describeChoice, sendNotModified, validate, varyByCoding } from "../../../web/responses/replay-caching.ts";
@@ -41,6 +43,7 @@ import { wholeCapture } from "../../../web/responses/whole-capture.ts";
 import { checkPath } from "../../../web/ui/paths.ts";
 import { replayTexts } from "../../../web/ui/replay-texts.ts";
 import { type CaptureRoutesOptions, takeCaptureSlots } from "../replay/api.ts";
+import { linkedCapture } from "../replay/linked-capture.ts";
 import {
   needsCode,
   refuseForeignFrame,
@@ -62,10 +65,10 @@ const CaptureQuery = Type.Object({
   parent: Type.Optional(Type.String()),
 });
 
-const Clock = Type.Object({
-  is: Type.Union([Type.Literal("capture"), Type.Literal("present")]),
-  page: Type.String(),
-});
+const CHOICES = {
+  clock: Type.Object({ is: Type.Union([Type.Literal("capture"), Type.Literal("present")]), page: Type.String() }),
+  language: Type.Object({ is: Type.String(LANGUAGE_TAG), page: Type.String() }),
+};
 const UrlQuery = Type.Object({ url: Type.String() });
 const StartQuery = Type.Object({ path: Type.String() });
 
@@ -151,19 +154,21 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
     return { label: await options.sites.labelOf({ ...site, origin: url.origin }, options, signal) };
   });
 
-  // Target of a toolbar link. Scripts may also call it; it only changes the clock that they see.
-  app.get(`${SITE_PATH}clock`, { config: PUBLIC, schema: { querystring: Clock } }, async (request, reply) => {
-    const space = spaceOf(request);
-    const { is, page } = request.query;
-    const own = `${space.scheme}//${request.headers.host}`;
-    const target = URL.parse(page, own);
-    return (
-      reply
-        .header("set-cookie", `archivestream-clock=${is}; Path=/; SameSite=Lax`)
-        // A path that begins with two slashes would be another host.
-        .redirect(target === null ? own : own + target.pathname + target.search)
-    );
-  });
+  // The toolbar's link sets the clock, and the page before this host passes on the reader's language. Scripts may also call
+  // these; they only change what the reader sees on this host.
+  for (const [name, querystring] of Object.entries(CHOICES)) {
+    app.get(`${SITE_PATH}${name}`, { config: PUBLIC, schema: { querystring } }, async (request, reply) => {
+      const { is, page } = request.query;
+      const own = `${spaceOf(request).scheme}//${request.headers.host}`;
+      const target = URL.parse(page, own);
+      return (
+        reply
+          .header("set-cookie", `archivestream-${name}=${is}; Path=/; SameSite=Lax`)
+          // A path that begins with two slashes would be another host.
+          .redirect(target === null ? own : own + target.pathname + target.search)
+      );
+    });
+  }
 
   app.get(
     `${SITE_PATH}missing-in-source`,
@@ -278,10 +283,7 @@ async function sendPart(
   const deadline = deadlineSignal(request, deadlineMs);
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, ...outcomeOf(found) });
-  if (found === undefined) {
-    const missing = { isIncomplete: reportHolders(reply, view), wider: widerView(view) };
-    return sendMissing(reply, { site, space, url, isPage }, missing);
-  }
+  if (found === undefined) return sendMissing(reply, { site, space, url, isPage, view }, options, deadline);
   const isFramed = space.isShared === true || isInnerFrame(request, space);
   countPageView(request, { collection, status: found.status, isPage: isOuterPage(request, space, isPage) }, options);
   const toolbar = isPage
@@ -308,8 +310,7 @@ async function sendPart(
   const target = siteTarget(capture, { site, space, isPage });
   if (target !== undefined) {
     await capture[Symbol.asyncDispose]();
-    const [inHeader, inBody] = fitsHeader(target) ? [target, ""] : ["", target];
-    return reply.headers({ "archive-status": capture.status, "archive-location": inHeader }).send(inBody);
+    return sendTarget(reply, capture.status, target);
   }
   for (const [name, value] of siteHeaders(capture, space)) reply.header(name, value);
   reply.header("archive-status", capture.status);
@@ -317,6 +318,12 @@ async function sendPart(
     .code(200)
     .type(MEDIA_TYPE.exec(fieldOf(capture.headers, "content-type") ?? "")?.[0] ?? "application/octet-stream");
   return sendCaptureBody(request, reply, capture, open);
+}
+
+/** The service worker makes a redirect of it. */
+function sendTarget(reply: FastifyReply, status: number, target: string): FastifyReply {
+  const [inHeader, inBody] = fitsHeader(target) ? [target, ""] : ["", target];
+  return reply.headers({ "archive-status": status, "archive-location": inHeader }).send(inBody);
 }
 
 async function sendWithoutWorker(
@@ -348,11 +355,15 @@ async function sendWithoutWorker(
   return sendCaptureBody(request, reply, capture, open);
 }
 
-function sendMissing(
+async function sendMissing(
   reply: FastifyReply,
-  { site, space, url, isPage }: ResourceRequest,
-  missing: Pick<MissingPage, "isIncomplete" | "wider">,
-): FastifyReply {
+  { site, space, url, isPage, view }: ResourceRequest & { readonly view: ViewReader },
+  options: SiteRoutesOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const missing = { isIncomplete: reportHolders(reply, view), wider: widerView(view) };
+  const linked = isPage && (await linkedCapture({ view, url, archive: space.archive }, options, signal));
+  if (linked) return sendTarget(reply, 302, siteAddress(space, linked, new URL(linked.url)));
   reply.code(404);
   if (!isPage) return reply.send("");
   const { collection, timestamp } = site;

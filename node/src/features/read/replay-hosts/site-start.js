@@ -31,17 +31,24 @@
     document.documentElement.append(sent);
     HTMLFormElement.prototype.submit.call(sent);
   };
+  /** After a real reload, the browser would restore the scroll position of this page, and ignore the fragment. */
+  const reload = () => {
+    const { href, hash } = location;
+    if (hash === "") return location.reload();
+    history.replaceState(null, "", "/.archivestream/");
+    location.replace(href);
+  };
   try {
     if (!("navigation" in window)) throw new Error("scripts could leave for the live web");
     const isStarted = (await navigator.serviceWorker.getRegistration("/")) !== undefined;
     if (isStarted && hasJustStarted()) throw new Error("the service worker does not respond");
     await navigator.serviceWorker.register("/.archivestream/worker.js", { scope: "/" });
     await navigator.serviceWorker.ready;
-    if (form === undefined) location.reload();
+    if (form === undefined) reload();
     else resubmitForm(JSON.parse(form));
   } catch {
     const isInArchivePage = shared !== undefined && parent === top && frameElement === null;
-    const framed = isInArchivePage ? `mp_/${url}${location.hash}` : `if_/${url}#rewritten`;
-    location.replace(archive + (window === top ? `/${url}#rewritten` : framed));
+    const framed = isInArchivePage ? `mp_/${url}${location.hash}` : `if_/${url}${location.hash || "#rewritten"}`;
+    location.replace(archive + (window === top ? `/${url}#rewritten${location.hash}` : framed));
   }
 })();

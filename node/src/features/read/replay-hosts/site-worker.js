@@ -62,15 +62,19 @@ const originalOf = (address, site) => {
 /** @param {string} text */
 const escaped = (text) => text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 const OFFERED = Object.keys(self.texts);
-const [LANGUAGE = "en"] = navigator.languages
-  .flatMap((tag) => (OFFERED.includes(tag) ? tag : OFFERED.filter((one) => one.split("-")[0] === tag.split("-")[0])))
-  .concat(OFFERED);
+/** The language that the reader has selected in the archive. */
+const selectedLanguage = async () => (await self.cookieStore?.get("archivestream-language"))?.value;
+const readerLanguage = async () =>
+  [(await selectedLanguage()) ?? [], navigator.languages]
+    .flat()
+    .flatMap((tag) => (OFFERED.includes(tag) ? tag : OFFERED.filter((one) => one.split("-")[0] === tag.split("-")[0])))
+    .concat(OFFERED)[0] ?? "en";
 /**
  * @param {string} title
  * @param {string} body
  */
-const ownPage = (title, body) => {
-  const text = `<!doctype html><html lang="${LANGUAGE}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+const ownPage = async (title, body) => {
+  const text = `<!doctype html><html lang="${await readerLanguage()}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <meta name="color-scheme" content="light dark"><title>${title}</title>
 <style>body{font:1rem/1.5 system-ui,sans-serif;max-width:48rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
 <h1>${title}</h1>${body}</html>`;
@@ -96,7 +100,7 @@ const listMissing = async (page) => {
   /** @param {string[]} addresses */
   const itemsOf = (addresses) => addresses.map((address) => `<li>${escaped(address)}</li>`).join("");
   const items = itemsOf(found);
-  const t = /** @type {WorkerTexts} */ (self.texts[LANGUAGE]);
+  const t = /** @type {WorkerTexts} */ (self.texts[await readerLanguage()]);
   const nothing = complete ? t.complete : t.noneRequested;
   const summary = items === "" ? nothing : t.missing;
   const replaced = [...new Set([...substituted, ...noted(placeOf("substituted", page))])];
@@ -116,10 +120,11 @@ const listMissing = async (page) => {
  * @param {string} address
  * @param {string} site
  */
-const documentLink = (address, site) => {
-  const t = /** @type {WorkerTexts} */ (self.texts[LANGUAGE]);
+const documentLink = async (address, site) => {
+  const t = /** @type {WorkerTexts} */ (self.texts[await readerLanguage()]);
   const url = originalOf(address, site);
-  const report = JSON.stringify({ archivestream: "page", url, timestamp: site.split("/")[1] });
+  const [collection, timestamp] = site.split("/");
+  const report = JSON.stringify({ archivestream: "page", collection, url, timestamp });
   return ownPage(
     t.document,
     `<p>${escaped(url)}</p><p><a href="${escaped(address)}" target="_blank">${t.openDocument}</a></p>
@@ -168,6 +173,18 @@ let credentials = "omit";
 /** @param {Request} request */
 const isOfPlayer = ({ destination }) => destination === "video" || destination === "audio";
 
+/** @param {Request} request */
+const sentHeaders = async (request) => {
+  /** @type {[string, string][]} */
+  const headers = SENT.flatMap((name) =>
+    request.headers.has(name) ? [[name, /** @type {string} */ (request.headers.get(name))]] : [],
+  );
+  headers.push(["accept", acceptWithHeaders(request.headers)]);
+  const language = request.mode === "navigate" && (await selectedLanguage());
+  if (language) headers.push(["accept-language", language]);
+  return headers;
+};
+
 /**
  * Forwards a page's request to the archive.
  * @param {Request} request
@@ -181,11 +198,7 @@ const ask = async (request, site) => {
   if (site !== undefined) asked.set("site", site);
   if (isOfPlayer(request)) asked.set("media", "");
   if (isPage && request.destination !== "document") asked.set("parent", request.referrer);
-  /** @type {[string, string][]} */
-  const headers = SENT.flatMap((name) =>
-    request.headers.has(name) ? [[name, /** @type {string} */ (request.headers.get(name))]] : [],
-  );
-  headers.push(["accept", acceptWithHeaders(request.headers)]);
+  const headers = await sentHeaders(request);
   const hasBody = request.method !== "GET" && request.method !== "HEAD";
   const body = hasBody ? await request.arrayBuffer() : undefined;
   const send = () =>
@@ -223,6 +236,18 @@ const isFramedDocument = ({ destination }, headers) =>
   !/^attachment/i.test(headers.get("content-disposition") ?? "");
 
 /**
+ * Passes the reader's language on to the host of another site, as `in-site-links.js` does for links.
+ * @param {Request} request
+ * @param {string} target - of a redirect
+ */
+const withLanguage = async ({ destination, method }, target) => {
+  const is = destination === "document" && method === "GET" && self.shared === undefined && (await selectedLanguage());
+  const { origin, host, hash } = new URL(target);
+  const isOtherHost = origin !== location.origin && host.endsWith(location.host.replace(/^[^.]*/, ""));
+  return is && isOtherHost ? `${origin}${OWN}language?${new URLSearchParams({ is, page: target })}${hash}` : target;
+};
+
+/**
  * @param {Request} request
  * @param {string} clientId
  * @param {string} [site]
@@ -242,7 +267,7 @@ const answerRecorded = async (request, clientId, site) => {
   if (list !== undefined) await noteResource(list, clientId, request.url, site);
   const target = found.headers.get("archive-location");
   // A long target is in the body.
-  if (target !== null) return Response.redirect(target || (await found.text()), status);
+  if (target !== null) return Response.redirect(await withLanguage(request, target || (await found.text())), status);
   // Chromium's HLS player fails on a response that has no URL of its own.
   if (isOfPlayer(request) && status < 300) return found;
   return pageResponse(request, found, status, site);

@@ -59,6 +59,8 @@ import { CAPTURE_PATH, pagePath, TICKET_PATH } from "../../../web/ui/paths.ts";
 import { replayTexts } from "../../../web/ui/replay-texts.ts";
 import type { Lookup } from "../../collect/checks/failed-requests.ts";
 import { redirectToNearest } from "../memento/api.ts";
+import { asDownload, documentTypeOf, isAttachment, sendDocumentCard } from "./document-card.ts";
+import { linkedCapture } from "./linked-capture.ts";
 import { memoryDatabaseRoutes } from "./memory-database.ts";
 
 export interface CaptureRoutesOptions extends ViewOptions {
@@ -89,6 +91,7 @@ const SENT_STAMP = ":stamp(^\\d{1,14}(?:mp|if|xhr))_";
 /** Modifiers, including aliases that other archives use. */
 const PURPOSES: Readonly<Record<string, Purpose | "id">> = {
   id: "id",
+  dl: "id",
   mp: "mp",
   if: "if",
   cs: "cs",
@@ -156,7 +159,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
         description:
           "`stamp` is 1 to 14 digits and `id_`; the nearest capture is returned. With `mp_`, the page is " +
           "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
-          "Requests of its scripts use `xhr_`. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
+          "Requests of its scripts use `xhr_`, and `dl_` is `id_` as a download. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
           "response that was recorded for the same method and body. " +
           "Below `/web/`, another time than that of the capture redirects to it. " +
           "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`, and a browser to its replay.",
@@ -238,6 +241,15 @@ function refuseStamp(reply: FastifyReply, stamp: string): FastifyReply {
   throw new HttpProblem("not-found", "expected /{collection}/{timestamp}mp_/{url}, or id_ for the page as recorded");
 }
 
+/** Some libraries accept HTML too. Over plain HTTP, browsers send only the second header. */
+const DESTINATION_HEADERS = ["Sec-Fetch-Dest", "Upgrade-Insecure-Requests"];
+
+/** Where a browser will show the response; `undefined` for a resource of a page, and for a program. */
+function destinationOf({ headers }: FastifyRequest): string | undefined {
+  const destination = headers["sec-fetch-dest"] ?? (headers["upgrade-insecure-requests"] === "1" ? "document" : "");
+  return /^(?:document|i?frame|object)$/.test(destination) ? destination : undefined;
+}
+
 /** A link without a time leads a reader to the replay of the latest capture. For programs, it is a TimeGate. */
 function sendLatest(
   reply: FastifyReply,
@@ -246,10 +258,9 @@ function sendLatest(
 ): FastifyReply | Promise<FastifyReply> {
   const { request } = reply;
   const { headers } = request;
-  // Some libraries accept HTML too. Over plain HTTP, browsers send only the second header.
-  const destination = headers["sec-fetch-dest"] ?? (headers["upgrade-insecure-requests"] === "1" ? "document" : "");
-  const vary = ["Sec-Fetch-Dest", "Upgrade-Insecure-Requests"];
-  const isReader = headers["accept-datetime"] === undefined && /^(?:document|i?frame)$/.test(destination);
+  const destination = destinationOf(request);
+  const vary = DESTINATION_HEADERS;
+  const isReader = headers["accept-datetime"] === undefined && destination !== undefined;
   if (!isReader) return redirectToNearest(request, reply, { view, slashes, vary }, options);
   // The page with the toolbar cannot be shown in a frame.
   const place = timestampOf(new Date()) + (destination === "document" && options.isContentOnly !== true ? "" : "mp_");
@@ -302,10 +313,8 @@ export async function sendCapture(
   const found = await find(deadline);
   options.onLookup?.({ method: request.method, url, headers: request.headers, ...outcomeOf(found) });
   const isIncomplete = reportHolders(reply, view);
-  if (found === undefined) {
-    if (use !== "page") throw notFound(isIncomplete);
-    return sendMissingPage(reply, { collection, timestamp, url, isIncomplete, wider: widerView(view) });
-  }
+  if (found === undefined)
+    return sendAbsent(reply, { view, collection, timestamp, purpose, url, isIncomplete }, options);
   if (await leavesView(request, found, { view, purpose }, options)) {
     const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
@@ -317,6 +326,8 @@ export async function sendCapture(
   }
   countPageView(request, { collection, status: found.status, isPage: purpose === "mp" }, options);
   whileCaptureAllowed(request, found, open);
+  const form = formOf(request, found, purpose);
+  if (form === "card") return sendDocumentCard(reply, { view, capture: found, isPage: purpose === "mp" });
   const shownAs = {
     collection: view.name,
     purpose,
@@ -325,12 +336,44 @@ export async function sendCapture(
     redirectsBelow: waybackForm,
     mementoUrl: waybackForm && waybackLink(request, found, waybackForm),
   };
-  describeChoice(reply, found, { view, isPage: use === "page", isExact, ...variation(request, shownAs) }, options);
+  describeChoice(
+    reply,
+    found,
+    { view, isPage: use === "page", isExact, ...variation(request, shownAs, found) },
+    options,
+  );
   const coding = chooseCoding(found, purpose, request);
   if (coding !== undefined) varyByCoding(reply);
   if (validate(reply, found, [pages.build, texts.digest, shownAs, replayPolicy(shownAs), coding]))
     return sendNotModified(reply, found);
-  return sendShown(reply, { capture: await show(found, deadline), shownAs, use, open }, options);
+  const shown = await show(found, deadline);
+  return sendShown(reply, { capture: form === "download" ? asDownload(shown) : shown, shownAs, use, open }, options);
+}
+
+async function sendAbsent(
+  reply: FastifyReply,
+  absent: Omit<CaptureRequest, "slashes"> & { readonly url: string; readonly isIncomplete: boolean },
+  options: CaptureRoutesOptions,
+): Promise<FastifyReply> {
+  const { request } = reply;
+  const { view, purpose, ...page } = absent;
+  if (purpose !== "mp" && purpose !== "if") throw notFound(page.isIncomplete);
+  const link = { view, url: page.url, archive: originOf(request) };
+  const isFollowed = request.method === "GET" && destinationOf(request) !== undefined;
+  const linked = isFollowed && (await linkedCapture(link, options, deadlineSignal(request, options.deadlineMs)));
+  if (linked) return sendRedirect(reply, archivedPath(linked.collection, `${linked.timestamp}${purpose}_`, linked.url));
+  return sendMissingPage(reply, { ...page, wider: widerView(view) });
+}
+
+const mayNeedCard = (capture: RawCapture, purpose: Purpose | "id"): boolean =>
+  /^(?:mp|if|oe)$/.test(purpose) && capture.status < 300 && documentTypeOf(capture) !== undefined;
+
+/** Programs, and viewers that are scripts, get a document as it is. */
+function formOf(request: FastifyRequest, capture: RawCapture, purpose: Purpose | "id"): "body" | "card" | "download" {
+  if ((request.params as { stamp?: string }).stamp?.endsWith("dl_")) return "download";
+  if (destinationOf(request) === undefined || !mayNeedCard(capture, purpose)) return "body";
+  // No link leads to the response to a form, and pages start downloads in hidden frames.
+  return request.body !== undefined || (purpose !== "mp" && isAttachment(capture)) ? "download" : "card";
 }
 
 /** The client `wayback` expects the link to a capture to be absolute, and below `/web/`. */
@@ -339,8 +382,9 @@ function waybackLink(request: FastifyRequest, { url, timestamp }: RawCapture, fo
 }
 
 /** What caches must know. Without a public address, an absolute link is built from the headers of the request. */
-function variation({ publicUrl }: FastifyRequest, { purpose, mementoUrl }: ShownAs) {
-  const vary = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+function variation({ publicUrl }: FastifyRequest, { purpose, mementoUrl }: ShownAs, capture: RawCapture) {
+  const ofPage = purpose === "mp" ? ["Sec-Fetch-Dest"] : [];
+  const vary = mayNeedCard(capture, purpose) ? DESTINATION_HEADERS : ofPage;
   return { vary, isForBrowserOnly: mementoUrl !== undefined && publicUrl === undefined };
 }
 

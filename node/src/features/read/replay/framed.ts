@@ -5,14 +5,14 @@ import { hasRole } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import { PEER_ARCHIVES } from "../../../contract/collections/replay-path.ts";
-import { fieldOf } from "../../../model/captures/header-field.ts";
 import { isTruncated } from "../../../model/captures/truncation.ts";
 import { policySource } from "../../../model/replay/site-host.ts";
-import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
 import { findInView } from "../../../replay/lookup/find-requested-capture.ts";
 import { lastWorking } from "../../../replay/lookup/last-working.ts";
 import { isOtherUrl, substituteNotes } from "../../../replay/notice/notices.ts";
+import { originOf } from "../../../web/links.ts";
 import type { TicketHolder } from "../../../web/login/logins.ts";
+import { selectedLanguage } from "../../../web/requests/language.ts";
 import { reportHolders } from "../../../web/responses/holder-coverage.ts";
 import { neighboursOf } from "../../../web/responses/neighbour-captures.ts";
 import { needsPeerView } from "../../../web/responses/restricted-page.ts";
@@ -23,10 +23,10 @@ import { perLanguage } from "../../../web/ui/language.ts";
 import { pagePath } from "../../../web/ui/paths.ts";
 import type { ConsoleRoutesOptions } from "../../services.ts";
 import type { CalendarRequest } from "../calendar/routes.ts";
+import { documentTypeOf } from "./document-card.ts";
+import { linkedCapture } from "./linked-capture.ts";
 import { sendNotArchived } from "./not-archived.ts";
 import { type Frame, type ReplayPage, replayPage, type SiteHost } from "./pages.ts";
-
-const DOCUMENT_TYPES: ReadonlySet<string> = new Set(DOCUMENT_SUFFIXES.values());
 
 interface FramedRequest extends CalendarRequest {
   /** The name of the view as the request spelled it. */
@@ -40,7 +40,7 @@ export async function sendFramed(
   signal: AbortSignal,
 ): Promise<FastifyReply> {
   const capture = await findInView(requested, { url, timestamp: asked, use: "page" }, signal);
-  if (capture === undefined) return sendNotArchived(reply, { view: requested, url }, options, signal);
+  if (capture === undefined) return sendAbsent(reply, { view: requested, url }, options, signal);
   await capture[Symbol.asyncDispose]();
   const view = await viewOfPage(requested, capture, options, signal);
   const { timestamp, heldBy } = capture;
@@ -59,6 +59,7 @@ export async function sendFramed(
   if (isToolbarOnly) reply.header("vary", "Archive-Part");
   const shown = {
     isToolbarOnly,
+    isLanguageSelected: selectedLanguage(reply.request) !== undefined,
     collection,
     url: capture.url,
     address,
@@ -69,6 +70,7 @@ export async function sendFramed(
     holder,
     isIncomplete,
     isTruncated: isTruncated(capture),
+    isPdf: documentTypeOf(capture) === "application/pdf",
     neighbours,
     workedAt: working?.timestamp,
   };
@@ -92,6 +94,17 @@ export async function sendFramed(
   const replayHost = options.sites?.shared;
   const frameSources = replayHost && [policySource(replayHost)];
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);
+}
+
+async function sendAbsent(
+  reply: FastifyReply,
+  absent: Pick<FramedRequest, "view" | "url">,
+  options: ConsoleRoutesOptions,
+  signal: AbortSignal,
+): Promise<FastifyReply> {
+  const linked = await linkedCapture({ ...absent, archive: originOf(reply.request) }, options, signal);
+  if (linked === undefined) return sendNotArchived(reply, absent, options, signal);
+  return sendRedirect(reply, pagePath(linked.collection, linked.timestamp, linked.url));
 }
 
 /**
@@ -124,8 +137,7 @@ export async function frameOf(
   await capture?.[Symbol.asyncDispose]();
   const askedAt = capture?.insteadOf?.reason === "variant" ? capture.insteadOf.timestamp : capture?.timestamp;
   if (capture === undefined || askedAt !== timestamp) return "unavailable";
-  const [type = ""] = fieldOf(capture.headers, "content-type")?.split(";", 1) ?? [];
-  if (DOCUMENT_TYPES.has(type.trim().toLowerCase())) return "document";
+  if (documentTypeOf(capture) !== undefined) return "document";
   const view = await viewOfPage(requested, capture, options, signal);
   const restricted = await restrictedCollection(view, capture, options, signal);
   const place = restricted === undefined ? view.name : ticketOf(restricted, request, options);

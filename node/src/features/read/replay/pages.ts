@@ -3,13 +3,14 @@
 import { isCompanionName } from "../../../contract/collections/companion-name.ts";
 import { archivedPath, replayPath } from "../../../contract/collections/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
+import { SITE_PATH } from "../../../web/requests/site-request.ts";
 import type { Neighbours } from "../../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../../web/ui/assets.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { clockOf, FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
-import type { Catalog, Language } from "../../../web/ui/language.ts";
-import { ARCHIVE_NAME, BRAND, documentOf } from "../../../web/ui/layout.ts";
+import { type Catalog, type Language, tagOf } from "../../../web/ui/language.ts";
+import { ARCHIVE_NAME, BRAND, documentOf, FRAGMENT_SCRIPT } from "../../../web/ui/layout.ts";
 import {
   aboutPath,
   COMPARE_PATH,
@@ -60,6 +61,8 @@ export interface ReplayPage {
   readonly isTruncated?: boolean;
   /** It was captured with another query than that of `address`, or with its path in another case. */
   readonly isOtherUrl?: boolean;
+  /** Browsers show such a file in a window, though not in the frame. */
+  readonly isPdf?: boolean;
   /** Time of the last working capture, if this one is an error. */
   readonly workedAt?: string | undefined;
   /** Absent: the page is shown here only. */
@@ -68,6 +71,8 @@ export interface ReplayPage {
   readonly replayHost?: SiteSpace | undefined;
   /** For `replay-bar.js`, after the reader has followed a link in the frame. */
   readonly isToolbarOnly?: boolean;
+  /** The reader has used the switch, which the hosts of archived sites cannot see. */
+  readonly isLanguageSelected?: boolean;
   /** Absent: they are not known. */
   readonly neighbours: Neighbours | undefined;
 }
@@ -97,10 +102,10 @@ export function replayPage(page: ReplayPage, language: Language): string {
     "archived",
     t.frame,
   );
-  const body = html`${site && siteScript(address, site)}
+  const body = html`${site && siteScript(address, site, page.isLanguageSelected ? tagOf(language) : undefined)}
 ${bar(page, language)}
 ${hostFrame(page, rewritten, language) ?? rewritten}
-<script data-root="/">${BAR_SCRIPT}</script><script>${PRINT_SCRIPT}</script>`;
+<script data-root="/"${isRestricted ? undefined : html` data-place="${place}"`}>${BAR_SCRIPT}</script><script>${PRINT_SCRIPT}</script>${FRAGMENT_SCRIPT}`;
   return documentOf(title, body, "framing", language);
 }
 
@@ -114,14 +119,17 @@ function hostFrame(page: ReplayPage, rewritten: Html, language: Language): Html 
   const { replayHost, collection, askedAt: timestamp = page.timestamp } = page;
   const url = URL.parse(page.address);
   if (replayHost === undefined || url === null || !/^https?:$/.test(url.protocol)) return undefined;
+  const shown = new URL(siteAddress(replayHost, { collection, timestamp }, url));
+  const choice = new URLSearchParams({ is: tagOf(language), page: shown.pathname + shown.search });
+  const source = page.isLanguageSelected ? `${shown.origin}${SITE_PATH}language?${choice.toString()}` : shown.href;
   return html`<noscript id="rewritten">${rewritten}</noscript>
-<iframe id="archived" class="on-host" title="${REPLAY_TEXTS[language].frame}" sandbox="${HOST_SANDBOX}" allow="autoplay; clipboard-write; fullscreen" src="${siteAddress(replayHost, { collection, timestamp }, url)}"></iframe>
+<iframe id="archived" class="on-host" title="${REPLAY_TEXTS[language].frame}" sandbox="${HOST_SANDBOX}" allow="autoplay; clipboard-write; fullscreen" src="${source}"></iframe>
 <script data-archive="${replayHost.archive}">${HOST_SCRIPT}</script>`;
 }
 
-function siteScript(url: string, { label, space, code }: SiteHost): Html {
+function siteScript(url: string, { label, space, code }: SiteHost, tag: string | undefined): Html {
   const elsewhere = space && html` data-archive="${space.archive}" data-domain="${space.domain}"`;
-  return html`<script data-site="${label}" data-url="${url}"${elsewhere}${code && html` data-code="${code}"`}>${SITE_SCRIPT}</script>`;
+  return html`<script data-site="${label}" data-url="${url}"${elsewhere}${code && html` data-code="${code}"`}${tag && html` data-language="${tag}"`}>${SITE_SCRIPT}</script>`;
 }
 
 function bar(page: ReplayPage, language: Language): Html {
@@ -149,6 +157,7 @@ ${holder === undefined ? undefined : html`<span class="facts">${t.heldBy} <bdi>$
 ${isCompanionName(collection) ? html`<span role="status">${TOOLBAR_TEXTS[language].trial}</span>` : undefined}
 ${page.isOtherUrl ? html`<span role="status">${otherUrlNote(page, language)}</span>` : undefined}
 ${page.workedAt && html`<span role="status"><a href="${pagePath(collection, page.workedAt, url)}">${TOOLBAR_TEXTS[language].lastWorking}</a></span>`}
+${page.isPdf ? html`<a href="${replayPath(collection, timestamp, url)}" rel="nofollow"><b>${t.openPdf}</b></a>` : undefined}
 ${page.isTruncated ? html`<span role="status">${t.truncated}</span>` : undefined}
 ${page.notes?.[language].map((note) => html`<span role="status">${note}</span>`)}
 ${isIncomplete ? html`<span role="status">${t.incomplete}</span>` : undefined}</header>`;

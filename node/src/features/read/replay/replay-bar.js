@@ -1,15 +1,15 @@
 // Keeps the toolbar above an archived page up to date while the reader follows links. The framed page reports its
-// location. It is untrusted: only a URL and a timestamp are used, and only to request their toolbar from this site.
+// location. It is untrusted: only a collection, a URL and a timestamp are used, and only to request their toolbar from this site.
 (() => {
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
-  const { root } = /** @type {ScriptWith<{ root: string }>} */ (document.currentScript).dataset;
+  const { root, place } = /** @type {ScriptWith<{ root: string, place?: string }>} */ (document.currentScript).dataset;
   /** The view of the frame. It stays the same if a page of another archive is shown in it, unlike that of the toolbar. */
   let { collection } = /** @type {HTMLElement} */ (document.getElementById("bar")).dataset;
   let shown = location.pathname + location.search;
   let wanted = shown;
   let asking = false;
   /** Asks for this view in place of the site's host, and means nothing to the page. */
-  const fragment = () => (location.hash === "#rewritten" ? "" : location.hash);
+  const fragment = () => location.hash.replace(/^#rewritten(?=#|$)/, "");
   let wantedFragment = fragment();
   // Browsers do not send the fragment, so the server cannot have put it into the frame's address.
   if (wantedFragment !== "") {
@@ -28,12 +28,16 @@
   /** @param {URL} url */
   const isFramed = ({ pathname }) => pathname.startsWith(root) && FRAMED.test(pathname.slice(root.length));
 
-  /** @param {{ url?: unknown, timestamp?: unknown }} told */
-  const pathOf = ({ url, timestamp }) => {
+  /** @typedef {{ archivestream?: unknown, collection?: unknown, url?: unknown, timestamp?: unknown }} Report */
+  /** @param {Report} told */
+  const pathOf = ({ collection: told, url, timestamp }) => {
     if (typeof url !== "string" || !/^https?:\/\//i.test(url)) return undefined;
     if (typeof timestamp !== "string" || !/^\d{14}$/.test(timestamp)) return undefined;
     const escaped = url.replace(/#.*$/, "").replace(/[\s<>"]|\p{Cc}/gu, encodeURIComponent);
-    return `${root}${collection}/${timestamp}/${escaped}`;
+    // A link may lead to another collection. A restricted page has no `place`: it could name one that asks other archives.
+    const mayMove = place !== undefined && collection !== "memento_peers";
+    const hasMoved = mayMove && told !== place && typeof told === "string" && /^[\w-]+$/.test(told);
+    return `${root}${hasMoved ? told : collection}/${timestamp}/${escaped}`;
   };
 
   /** @param {Document} page */
@@ -67,7 +71,7 @@
     asking = false;
   };
 
-  /** @param {{ source: unknown, data: { archivestream?: unknown, url?: unknown, timestamp?: unknown } | null }} message */
+  /** @param {{ source: unknown, data: Report | null }} message */
   const hear = ({ source, data }) => {
     if (source !== frame.contentWindow || data?.archivestream !== "page") return;
     wanted = pathOf(data) ?? wanted;

@@ -16,7 +16,7 @@
     holder.after(frame);
   };
   const canStay = "serviceWorker" in navigator && "navigation" in window;
-  if (!canStay || location.origin !== archive || location.hash === "#rewritten") return showRewritten();
+  if (!canStay || location.origin !== archive || /^#rewritten(?:#|$)/.test(location.hash)) return showRewritten();
 
   // The host may lack its DNS record or certificate. Unlike `fetch`, an image delays the `load` event of this page.
   const PROBE_MS = 10_000;

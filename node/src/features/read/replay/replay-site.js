@@ -2,8 +2,8 @@
 // host name it used, since a proxy may have changed the `Host` header. The site's host is below `localhost` for local
 // access, and below the configured domain otherwise.
 {
-  const { site, url, archive, domain, code } =
-    /** @type {ScriptWith<{ site: string, url: string, archive?: string, domain?: string, code?: string }>} */ (
+  const { site, url, archive, domain, code, language } =
+    /** @type {ScriptWith<{ site: string, url: string, archive?: string, domain?: string, code?: string, language?: string }>} */ (
       document.currentScript
     ).dataset;
   const isHere = location.protocol === "http:" && /^(?:localhost|127\.0\.0\.1|\[::1\])$/.test(location.hostname);
@@ -34,10 +34,12 @@
     rest.replaceWith(document.importNode(rest.content, true));
   };
   // The site's host redirects back here if the browser cannot show the page there.
-  if (origin !== undefined && canStay && location.hash !== "#rewritten") {
+  if (origin !== undefined && canStay && !/^#rewritten(?:#|$)/.test(location.hash)) {
     const { pathname, search } = new URL(url);
     const path = pathname + search;
-    const target = code === undefined ? path : `/.archivestream/enter?${new URLSearchParams({ code, path })}`;
+    const page = code === undefined ? path : `/.archivestream/enter?${new URLSearchParams({ code, path })}`;
+    const choice = language && new URLSearchParams({ is: language, page: origin + page });
+    const target = choice ? `/.archivestream/language?${choice}` : page;
     void isReachable().then((is) => (is ? location.replace(origin + target + location.hash) : showHere()));
     // Makes the rest of the document inert, so that the page is not loaded here first.
     document.write("<template>");

@@ -381,6 +381,7 @@ export interface Texts {
     readonly moreThan: (captures: string) => string;
     readonly onDay: (captures: string, place: Part, day: Part) => Html;
     readonly between: (captures: string, place: Part, first: Part, last: Part) => Html;
+    readonly cite: string;
     readonly latest: string;
     readonly siblings: string;
     readonly editTags: string;
@@ -3604,6 +3605,7 @@ export interface Texts {
     readonly about: string;
     readonly download: string;
     readonly downloadHint: string;
+    readonly openPdf: string;
     readonly print: string;
     readonly printHint: string;
     readonly withoutScripts: string;

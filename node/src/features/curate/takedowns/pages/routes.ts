@@ -9,6 +9,8 @@ import { withdrawalId } from "../../../../archive/withdrawals/withdrawn-pages.ts
 import { MAX_DATE_CHARS, parseBounds } from "../../../../contract/input/date-input.ts";
 import { NO_EFFECTS } from "../../../../model/collections/effects.ts";
 import { type AddressInTime, addressProblem, isPrefix } from "../../../../model/takedowns/address-in-time.ts";
+import { originOf } from "../../../../web/links.ts";
+import { linkedPage } from "../../../../web/requests/capture-link.ts";
 import { adminIn } from "../../../../web/requests/declarations.ts";
 import { formRoute, pageRoute } from "../../../../web/requests/page-routes.ts";
 import { requestSignal } from "../../../../web/requests/request-signal.ts";
@@ -72,7 +74,23 @@ const Form = Type.Object({
 const Restored = Type.Object({ collection: CollectionName, page: PageNumber, id: Type.String({ maxLength: 64 }) });
 
 export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, options) => {
-  const { access, callerOf, withdrawnPages } = options;
+  const { access, callerOf, sites, withdrawnPages } = options;
+
+  /** Complainants send links into the archive. Such a link means the page that it shows, unless it was captured itself. */
+  const meantAddress = async (
+    request: FastifyRequest,
+    { collection, address }: { readonly collection: string; readonly address: string },
+    signal: AbortSignal,
+  ): Promise<string> => {
+    const link = URL.parse(address);
+    // Only the index knows the site of a shortened host name.
+    await sites?.resolve(link?.host, options, () => signal);
+    const origin = sites?.requested(link?.host)?.site.origin;
+    const ownHosts = [request.hostname, URL.parse(originOf(request))?.hostname];
+    const meant = link && origin ? origin + link.pathname + link.search : linkedPage(address, ownHosts)?.url;
+    if (meant === undefined || addressProblem({ address }) !== undefined) return address;
+    return (await withdrawnPages.covered(collection, { address }, signal)).captures > 0 ? address : meant;
+  };
 
   app.get(
     WITHDRAWN_PAGES_PATH,
@@ -81,10 +99,10 @@ export const pageWithdrawalFormRoutes = onPrimary<FeatureNeeds>(async (app, opti
       const { formToken } = request;
       const caller = callerOf(request);
       const { collection, after } = request.query;
-      const address = request.query.address.trim();
+      const signal = requestSignal(request);
+      const address = await meantAddress(request, { collection, address: request.query.address.trim() }, signal);
       // A pasted link means its page, whose withdrawal covers the tracking parameters too.
       const typed = { ...request.query, address: isPrefix(address) ? address : withoutTracking(address) };
-      const signal = requestSignal(request);
       const { refusal, asked } = readTyped(typed);
       const preview =
         asked &&
