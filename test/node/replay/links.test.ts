@@ -62,16 +62,17 @@ describe.skipIf(!hasBrowser()).for(REPLAY_MODES)("%s", { tags: "system", timeout
     await archive[Symbol.asyncDispose]();
   });
 
+  /** Asks all frames, because Playwright may still list the one that was removed to be loaded with the fragment. */
   const showsSection = async (tab: Page) => {
-    const top = () => shown(tab).locator("#s9").boundingBox();
-    await expect.poll(async () => (await top())?.y, WAIT).toBeLessThan(200);
+    const offsets = () => Promise.all(tab.frames().map((frame) => frame.evaluate<number>("scrollY").catch(() => 0)));
+    await expect.poll(async () => Math.max(...(await offsets())), WAIT).toBeGreaterThan(4000);
   };
 
   test("a first visit shows the place that the fragment names", async () => {
     await showsSection(await visit(`${archive.pageUrl(ACT)}#s9`));
     const tab = await visit(`${archive.pageUrl(ACT)}#rewritten#s9`);
-    const heading = tab.frameLocator("#archived").locator("#s9");
-    await expect.poll(async () => (await heading.boundingBox())?.y, WAIT).toBeLessThan(200);
+    await showsSection(tab);
+    expect(await tab.locator("#archived").getAttribute("src")).toContain(`mp_/${ACT}#s9`);
   });
 
   test("the calendar and the toolbar keep the fragment", async () => {
