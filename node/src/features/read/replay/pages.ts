@@ -3,7 +3,6 @@
 import { isCompanionName } from "../../../contract/collections/companion-name.ts";
 import { archivedPath, replayPath } from "../../../contract/collections/replay-path.ts";
 import { type SiteSpace, siteAddress } from "../../../model/replay/site-host.ts";
-import { SITE_PATH } from "../../../web/requests/site-request.ts";
 import type { Neighbours } from "../../../web/responses/neighbour-captures.ts";
 import { pageScript } from "../../../web/ui/assets.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
@@ -121,7 +120,7 @@ function hostFrame(page: ReplayPage, rewritten: Html, language: Language): Html 
   if (replayHost === undefined || url === null || !/^https?:$/.test(url.protocol)) return undefined;
   const shown = new URL(siteAddress(replayHost, { collection, timestamp }, url));
   const choice = new URLSearchParams({ is: tagOf(language), page: shown.pathname + shown.search });
-  const source = page.isLanguageSelected ? `${shown.origin}${SITE_PATH}language?${choice.toString()}` : shown.href;
+  const source = page.isLanguageSelected ? `${shown.origin}/.archivestream/language?${choice.toString()}` : shown.href;
   return html`<noscript id="rewritten">${rewritten}</noscript>
 <iframe id="archived" class="on-host" title="${REPLAY_TEXTS[language].frame}" sandbox="${HOST_SANDBOX}" allow="autoplay; clipboard-write; fullscreen" src="${source}"></iframe>
 <script data-archive="${replayHost.archive}">${HOST_SCRIPT}</script>`;
