@@ -26,11 +26,10 @@ const frameAddedDocuments = ({ addedNodes }) => {
     if (node.firstElementChild !== null) frameDocuments(node);
   }
 };
-// A tab of its own on the replay host has no sandbox.
-if (window !== top || !("space" in page)) {
-  addEventListener("DOMContentLoaded", () => {
-    frameDocuments(document);
-    const observer = new MutationObserver((changes) => changes.forEach(frameAddedDocuments));
-    observer.observe(document, { subtree: true, childList: true });
-  });
-}
+addEventListener("DOMContentLoaded", () => {
+  // A tab of its own on the replay host has no sandbox.
+  if (window === top && "space" in page) return;
+  frameDocuments(document);
+  const observer = new MutationObserver((changes) => changes.forEach(frameAddedDocuments));
+  observer.observe(document, { subtree: true, childList: true });
+});
