@@ -22,7 +22,7 @@ export function collectionsOf(namespaces: readonly Namespace[], directory: Direc
     const { owner, name } = group[0] as Kept;
     const member = directory.member(owner ?? "");
     const reported = member?.state === "Unknown" ? undefined : reportedBy(member).find((one) => one.name === name);
-    const { safety = reported ? "not counted" : "unknown", fewestCopies } = reported ?? {};
+    const { safety = "unknown", fewestCopies } = reported ?? {};
     return { name, owner, safety, fewestCopies, copies: group.flatMap(({ copy }) => copy ?? []) };
   });
   return collections.toSorted((a, b) => Number(isAtRisk(b)) - Number(isAtRisk(a)) || b.copies.length - a.copies.length);

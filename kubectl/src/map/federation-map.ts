@@ -40,7 +40,7 @@ export interface MapCollection {
   readonly name: string;
   /** Absent for a mirror that no SyncPolicy describes. */
   readonly owner?: string | undefined;
-  /** The owner's `status.collections[].safety`, `not counted` if it reports none, or `unknown`. */
+  /** The owner's `status.collections[].safety`, or `unknown`. */
   readonly safety: string;
   /** The number of verified copies that every file has, including the owner's. */
   readonly fewestCopies?: number | undefined;

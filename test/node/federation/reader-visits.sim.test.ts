@@ -81,8 +81,8 @@ const OF_THIS_ARCHIVE: Visits = {
 };
 
 /** They look up no address at other archives, or repeat a visit above in another format or on another host. */
-const OTHER_ROUTES =
-  `/ /.archivestream/clock /.archivestream/indexeddb.js /.archivestream/missing-in-source /.archivestream/probe.svg
+const OTHER_ROUTES = `/ /.archivestream/clock /.archivestream/indexeddb.js /.archivestream/language
+  /.archivestream/missing-in-source /.archivestream/probe.svg
   /.archivestream/ruffle/:name /.archivestream/site /.archivestream/worker.js /_files /_watches /_watches/edit /api/v1/collections
   /api/v1/collections/:collection/sites /api/v1/collections/:collection/sites.xml /api/v1/collections/:name/export
   /api/v1/search/export /charts /robots.txt /search.warc.gz /~:ticket/:stamp/*`.split(/\s+/);

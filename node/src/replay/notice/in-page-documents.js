@@ -6,7 +6,7 @@
 /** @param {Element} embedded */
 const frameDocument = (embedded) => {
   const address = embedded.getAttribute(embedded.localName === "embed" ? "src" : "data") ?? "";
-  const isPdf = /pdf$/i.test(embedded.getAttribute("type") ?? "") || /\.pdf(?:[?#]|$)/i.test(address);
+  const isPdf = /pdf$/i.test(embedded.getAttribute("type") ?? "") || /^[^?#]*\.pdf(?:[?#]|$)/i.test(address);
   if (!isPdf || /^(?:data:|blob:|$)/i.test(address)) return;
   const frame = document.createElement("iframe");
   for (const name of ["id", "class", "style", "title", "width", "height"]) {

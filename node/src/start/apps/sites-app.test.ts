@@ -111,10 +111,14 @@ test("the link to another clock leads back to a page of the same site", async ()
     ["/.//evil.example/", "//evil.example/"],
     ["//evil.example/a", "/a"],
     ["https://evil.example/a", "/a"],
+    ["x:@evil.example/a", ""],
+    ["x:.evil.example/a", ""],
   ] as const) {
-    const path = `/.archivestream/clock?is=present&page=${encodeURIComponent(page)}`;
-    const { status, headers } = await client.call(path, { headers: { host } });
-    expect([status, headers["location"]]).toEqual([302, `http://${host}${target}`]);
+    for (const choice of ["clock?is=present", "language?is=de"]) {
+      const path = `/.archivestream/${choice}&page=${encodeURIComponent(page)}`;
+      const { status, headers } = await client.call(path, { headers: { host } });
+      expect([status, headers["location"]]).toEqual([302, `http://${host}${target}`]);
+    }
   }
 });
 

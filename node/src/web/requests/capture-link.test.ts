@@ -42,6 +42,8 @@ test.each([
   "https://archive.org/details/town.example",
   "https://archive.example/",
   "https://archive.example/default/",
+  "https://archive.example/docs/annual.pdf",
+  "https://archive.example/news/2014/report.html",
   "https://archive.example/search?q=a/town.example",
   "",
 ])("%s is an ordinary address", (link) => {

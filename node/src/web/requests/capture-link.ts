@@ -18,6 +18,8 @@ const LOOSE = new RegExp(
   String.raw`^/[^?]+?/(?:(\d{1,14})?(?:[a-z]{2,3}_|\*)?/)?((?:${SCHEME}|${HOST_NAME}).*)$`,
   "is",
 );
+/** The archive may share its host with ordinary pages, whose file names look like hosts. */
+const OWN = new RegExp(String.raw`^[^?]*/(?:${SCHEME}|(?:\d{14}(?:[a-z]{2,3}_)?|\d*\*)/)`, "i");
 const WAYBACK_MACHINE = /^(?:(?:web|wayback|www)\.)?archive\.org\/web\//;
 /** The archive's pages about a capture, which name it in the query. */
 const TOOL = /\/(?:_cite|_about|_watch|_compare(?:\/\w+)?)$/;
@@ -34,8 +36,8 @@ export function linkedPage(link: string, ownHosts: readonly (string | undefined)
   if (site !== undefined) return { url: site.origin + pathname + search, timestamp: site.timestamp };
   const named = TOOL.test(pathname) && searchParams.get("url");
   if (named) return { url: named, timestamp: /^\d{1,14}$/.exec(searchParams.get("time") ?? "")?.[0] };
-  const isKnown = ownHosts.includes(hostname) || WAYBACK_MACHINE.test(hostname + pathname);
   const path = pathname + search;
+  const isKnown = (ownHosts.includes(hostname) && OWN.test(path)) || WAYBACK_MACHINE.test(hostname + pathname);
   const [, timestamp, inner] = DATED.exec(path) ?? (isKnown ? LOOSE.exec(path) : null) ?? [];
   return inner === undefined ? undefined : { url: archivedUrl(inner, 0), timestamp };
 }

@@ -57,7 +57,7 @@ export function missingPage(page: MissingPage, language: Language): string {
 <meta name="color-scheme" content="light dark">
 <title>${title}</title>
 <style>html{background:Canvas}body{font:1rem/1.5 system-ui,sans-serif;max-width:42rem;margin:3rem auto;padding:0 1rem;overflow-wrap:anywhere}</style>
-<body data-page="${JSON.stringify({ url, timestamp })}">
+<body data-page="${JSON.stringify({ collection, url, timestamp })}">
 <h1>${heading}</h1>
 <p>${isViewOfArchives(collection) || isIncomplete(page) ? t.nowhere(html`<b>${url}</b>`) : t.notHere(html`<b>${url}</b>`)}</p>
 ${missingNotice({ missing }, language)}${searchOffer(page, language)}

@@ -164,8 +164,8 @@ export const siteRoutes: FastifyPluginAsyncTypebox<SiteRoutesOptions> = async (a
       return (
         reply
           .header("set-cookie", `archivestream-${name}=${is}; Path=/; SameSite=Lax`)
-          // A path that begins with two slashes would be another host.
-          .redirect(target === null ? own : own + target.pathname + target.search)
+          // A path that begins with two slashes, or with none, would lead to another host.
+          .redirect(target?.pathname.startsWith("/") ? own + target.pathname + target.search : own)
       );
     });
   }

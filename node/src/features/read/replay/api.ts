@@ -289,11 +289,13 @@ export async function sendCapture(
 ): Promise<FastifyReply> {
   const { pages, deadlineMs, pathPrefix = request.pathPrefix } = options;
   const url = archivedUrl(request.originalUrl, slashes);
-  const use = purpose === "mp" || purpose === "if" ? "page" : "resource";
+  const use = purpose === "mp" || purpose === "if" || isDownload(request) ? "page" : "resource";
   const recorded = recordedChoice(request, reply);
   const { accept } = request.headers;
   const find = async (signal: AbortSignal): Promise<RawCapture | undefined> => {
-    if (purpose === "id") return openRecorded(view, { url, timestamp, accept, ...recorded }, signal);
+    // A download is the capture that its card has described.
+    if (purpose === "id" && !isDownload(request))
+      return openRecorded(view, { url, timestamp, accept, ...recorded }, signal);
     const response = await findResponse(pages, view, { url, timestamp, use, accept, sent: sentIn(request) }, signal);
     return response && wholeCapture(response);
   };
@@ -365,12 +367,15 @@ async function sendAbsent(
   return sendMissingPage(reply, { ...page, wider: widerView(view) });
 }
 
+const isDownload = ({ params }: FastifyRequest): boolean =>
+  (params as { stamp?: string }).stamp?.endsWith("dl_") === true;
+
 const mayNeedCard = (capture: RawCapture, purpose: Purpose | "id"): boolean =>
   /^(?:mp|if|oe)$/.test(purpose) && capture.status < 300 && documentTypeOf(capture) !== undefined;
 
 /** Programs, and viewers that are scripts, get a document as it is. */
 function formOf(request: FastifyRequest, capture: RawCapture, purpose: Purpose | "id"): "body" | "card" | "download" {
-  if ((request.params as { stamp?: string }).stamp?.endsWith("dl_")) return "download";
+  if (isDownload(request)) return "download";
   if (destinationOf(request) === undefined || !mayNeedCard(capture, purpose)) return "body";
   // No link leads to the response to a form, and pages start downloads in hidden frames.
   return request.body !== undefined || (purpose !== "mp" && isAttachment(capture)) ? "download" : "card";

@@ -8,11 +8,14 @@ import type { RawCapture } from "../../../archive/services/raw-capture-service.t
 import { archivedPath } from "../../../contract/collections/replay-path.ts";
 import { fieldOf } from "../../../model/captures/header-field.ts";
 import { isTruncated } from "../../../model/captures/truncation.ts";
+import { untilAborted } from "../../../platform/lifecycle/unless-aborted.ts";
+import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { DOCUMENT_SUFFIXES } from "../../../protocol/file-suffixes.ts";
 import { linkTo } from "../../../web/links.ts";
 import { languageOf } from "../../../web/requests/language.ts";
 import { deadlineSignal } from "../../../web/requests/request-signal.ts";
 import { REPORT_SCRIPT, sendInSandbox } from "../../../web/responses/missing-page.ts";
+import { requireStillShown } from "../../../web/responses/send-capture.ts";
 import { catalog } from "../../../web/ui/catalog.ts";
 import { joined } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
@@ -21,8 +24,9 @@ import { LANGUAGE_ATTRIBUTES } from "../../../web/ui/language.ts";
 import { typeName } from "../search/type-items.ts";
 
 const TEXTS = catalog("replay");
-/** The title is read from the file, within these limits. Otherwise the card has the file's name. */
-const TITLE_LIMITS = { bytes: 16 * 1024 ** 2, ms: 3_000 };
+/** The title is read from the file, within these limits and for one card at a time. Otherwise the card has the file's name. */
+const TITLE_LIMITS = { bytes: 16 * 1024 ** 2, waitMs: 3_000, readMs: 30_000 };
+const READING = new Semaphore();
 
 const nameOf = (url: string): string => URL.parse(url)?.pathname.split("/").at(-1) ?? "";
 
@@ -50,10 +54,11 @@ export async function sendDocumentCard(
   const language = languageOf(request);
   const [t, { size, day }] = [TEXTS[language], FORMATS[language]];
   const { url, timestamp, length, heldBy } = capture;
-  const isRead = heldBy === undefined && (length ?? 0) <= TITLE_LIMITS.bytes;
-  const signal = deadlineSignal(request, TITLE_LIMITS.ms);
-  const text = isRead ? await view.text({ url, timestamp }, signal).catch(() => undefined) : undefined;
-  const title = (typeof text === "object" && text.title) || decoded(nameOf(url)) || url;
+  const isRead = isPage && heldBy === undefined && (length ?? 0) <= TITLE_LIMITS.bytes;
+  const waiting = deadlineSignal(request, TITLE_LIMITS.waitMs);
+  const read = isRead ? await untilAborted(titleOf(view, capture), waiting) : undefined;
+  await requireStillShown(request, capture);
+  const title = read || decoded(nameOf(url)) || url;
   const facts = [
     typeName(documentTypeOf(capture) ?? "", language),
     length === undefined || fieldOf(capture.headers, "content-encoding") !== undefined ? undefined : size(length),
@@ -77,6 +82,14 @@ ${isPage ? REPORT_SCRIPT : undefined}
 </html>
 `;
   return sendInSandbox(reply, card.text);
+}
+
+/** It outlasts its request, so that the next one finds the text in the cache. */
+async function titleOf(view: ViewReader, { url, timestamp }: RawCapture): Promise<string | undefined> {
+  using turn = READING.tryAcquire();
+  const reading = turn && view.text({ url, timestamp }, AbortSignal.timeout(TITLE_LIMITS.readMs));
+  const text = await reading?.catch(() => undefined);
+  return typeof text === "object" ? text.title : undefined;
 }
 
 /** The same capture, for browsers to save under its recorded name. */

@@ -107,7 +107,8 @@ async function sendAbsent(
   options: ConsoleRoutesOptions,
   signal: AbortSignal,
 ): Promise<FastifyReply> {
-  const linked = await linkedCapture({ ...absent, archive: originOf(reply.request) }, options, signal);
+  const link = { ...absent, archive: originOf(reply.request) };
+  const linked = wantsPage(reply.request) ? await linkedCapture(link, options, signal) : undefined;
   if (linked === undefined) return sendNotArchived(reply, absent, options, signal);
   return sendRedirect(reply, pagePath(linked.collection, linked.timestamp, linked.url));
 }

@@ -46,6 +46,8 @@
     if (bar === null) return;
     // A restricted page has moved the frame there.
     if (bar.dataset["collection"] === "memento_peers") collection = "memento_peers";
+    // A public page must not pose as a capture of a restricted collection.
+    if ("restricted" in bar.dataset && bar.dataset["collection"] !== collection) return;
     /** @type {HTMLElement} */ (document.getElementById("bar")).replaceWith(bar);
     document.title = page.title;
     history.replaceState(null, "", shown + wantedFragment);
