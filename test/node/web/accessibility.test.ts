@@ -190,7 +190,7 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     await page.keyboard.press("Tab");
     await page.keyboard.type("hall\n");
     await page.waitForURL("**/search?q=hall");
-    const calendarLink = "4 captures, 2012 to 2021";
+    const calendarLink = "all captures";
     for (let presses = 0; presses < 25; presses += 1) {
       await page.keyboard.press("Tab");
       if ((await focused.textContent()) === calendarLink) break;

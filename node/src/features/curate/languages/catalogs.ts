@@ -14,7 +14,7 @@ import { firstOf } from "./pages.ts";
 
 /** The topics of the pages that need no login. */
 const FOR_READERS =
-  /^(?:about|addresses|calendar|charts|checks|citations|collections|compare|errorPages|exports|formats|home|layout|login|navigation|replay|search|siteList|sites|tags|toolbar|watches)\./;
+  /^(?:about|addresses|calendar|charts|checks|citations|collections|compare|errorPages|exports|formats|home|layout|login|missingArchives|navigation|replay|search|siteList|sites|tags|toolbar|watches)\./;
 
 /** It has all own messages, so that it can replace the stored catalog. The English one is the source for Weblate. */
 export function exportedCatalog({ language, catalog }: TranslationSetting, isForReaders: boolean): string {
