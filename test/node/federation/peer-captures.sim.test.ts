@@ -178,7 +178,7 @@ test("the captures of all archives form one deduplicated list that says which ar
   const answer = await get(`/timemap/json/${SHARED}`, "anonymous", { host: "archive.example" });
   expect(answer.headers).toMatchObject({
     "x-memento-count": "3",
-    "asfp-archives": expect.stringMatching(/answered=2$/) as string,
+    "asfp-archives": expect.stringMatching(/^asked=(?:3, answered=2|2, answered=2, unasked=1)$/) as string,
   });
   const { mementos, timegate_uri: gate } = answer.json<{
     mementos: { list: { datetime: string; uri: string }[] };

@@ -81,7 +81,7 @@ const saying =
 async function checked(
   responses: PeerHandler,
   captures: NonNullable<FederationOptions["captures"]> = shown,
-  { isTrusted = true, fetchMs = FETCH_MS, q = "boat harbour", features = [WORD_FORMS_FEATURE] } = {},
+  { isTrusted = true, fetchMs = FETCH_MS, q = "boat harbour", features = [WORD_FORMS_FEATURE], status = "ok" } = {},
 ) {
   let passedMs = 0;
   const clock = {
@@ -100,7 +100,7 @@ async function checked(
     random: () => 0.99,
   });
   const ask = async () => statuses(await federation.search(federatedRequest(q), SIGNAL));
-  expect(await ask()).toEqual({ a: "ok", b: "not_selected" });
+  expect(await ask()).toEqual({ a: status, b: "not_selected" });
   const results = registry.getSingleMetric("archivestream_search_checked_hits_total");
   const counted = async () => (await results?.get())?.values.find(({ value }) => value > 0)?.labels["result"];
   const result = await waitUntil("a check", counted, { deadlineMs: CHECKED_MS });
@@ -133,7 +133,10 @@ test.each([
   ["a peer during its upgrade", { q: OTHER_FORM }],
   ["a peer during its upgrade, without quotes", { q: "boat -roses" }],
 ])("the hit of %s holds if it holds by stems", { tags: "system" }, async (_name, options) => {
-  expect(await checked(byStems, shown, options)).toMatchObject({ result: "true", next: FIRST });
+  // It excludes other forms of the word too.
+  const status = "partial";
+  const next = { ...FIRST, a: status };
+  expect(await checked(byStems, shown, { ...options, status })).toMatchObject({ result: "true", next });
 });
 
 test("the hit of a released peer holds by the stem of a language that only its other pages have", async () => {
