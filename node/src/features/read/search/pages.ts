@@ -69,7 +69,7 @@ export function searchPage(page: SearchPage, language: Language): string {
   const { link, answer, refusal, addresses, files } = page;
   const hasResults = answer !== undefined && (answer.hits.length > 0 || addresses.length + files.length === 0);
   const main = html`<h1 class="unseen">${t.heading(link.q)}</h1>
-${addresses.length > 0 ? addressBox(page, language) : undefined}${addressNotice(page, language)}${prefixNotice(page, language)}
+${addresses.length > 0 ? addressBox(page, language) : undefined}${missingNotice(page, language)}${prefixNotice(page, language)}
 ${files.length > 0 ? fileBox(page, language) : undefined}
 ${page.sites && siteMatches(page.sites, language)}${page.sitesIncomplete ? missingSitesNotice(language) : undefined}${errorNotice(refusal === undefined ? undefined : t.invalid(inEnglish(refusal)))}
 ${hasResults ? results(page, answer, language) : undefined}
@@ -92,11 +92,6 @@ function addressBox({ addresses, nameOf }: SearchPage, language: Language): Html
 <span class="facts">${holders === undefined ? t.lastCaptured(nameOf(collection), date(timestamp)) : t.heldBy(html`<bdi>${holders.join(", ")}</bdi>`)} · <a href="${calendarPath(collection, url)}">${t.allCaptures}</a></span></li>`,
   );
   return html`<section class="box" aria-labelledby="held"><h2 id="held">${t.urlFound}</h2><ul class="plain">${rows}</ul></section>`;
-}
-
-/** Empty results say by themselves that an archive is missing. */
-function addressNotice(page: SearchPage, language: Language): Html | undefined {
-  return page.addresses.length === 0 && page.answer?.totalIsLowerBound ? undefined : missingNotice(page, language);
 }
 
 function prefixNotice({ prefix, link }: SearchPage, language: Language): Html | undefined {
