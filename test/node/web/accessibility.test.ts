@@ -201,6 +201,13 @@ describe.skipIf(!hasBrowser())("in Chromium", { timeout: DEADLINE_MS }, () => {
     await page.getByRole("heading", { name: "Captures of http://town.example.org/" }).waitFor();
   });
 
+  test("the toolbar still names an archive that is away when the page has loaded", async () => {
+    await using context = await browser.newContext({ baseURL: node.webUrl ?? "" });
+    const page = await context.newPage();
+    await page.goto("/memento/2019/http://town.example.org/", { waitUntil: "networkidle" });
+    expect(await page.locator("#bar").textContent()).toContain("No answer from");
+  });
+
   test("the language follows the browser until the switch overrides it, also on error pages", async () => {
     await using context = await browser.newContext({ baseURL: node.webUrl ?? "", locale: "de-CH" });
     const page = await context.newPage();

@@ -122,6 +122,7 @@ export function createPrimary(
     removeText: async (journalBytes, signal) => {
       const { status, body } = await ask(`${MEMBER_PATHS.text}?bytes=${journalBytes}`, signal, "DELETE");
       await body.dump();
+      if (status !== 202 && status !== 204) throw refusal(status, "the removal of text");
       return status === 204;
     },
     snapshot: async (unusable, signal) => {

@@ -160,7 +160,7 @@ export const captureRoutes: FastifyPluginAsyncTypebox<CaptureRoutesOptions> = as
         description:
           "`stamp` is 1 to 14 digits and `id_`; the nearest capture is returned. With `mp_`, the page is " +
           "rewritten for replay in a browser, and its resources use `cs_`, `js_`, `im_`, `if_`, `oe_` or `wkr_`. " +
-          "Requests of its scripts use `xhr_`, and `dl_` is `id_` as a download. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
+          "Requests of its scripts use `xhr_`, and `dl_` downloads the capture that replay shows, unchanged. With `mp_`, `if_` and `xhr_`, a request with another method gets the " +
           "response that was recorded for the same method and body. " +
           "Below `/web/`, another time than that of the capture redirects to it. " +
           "A URL without a stamp redirects to the capture nearest to `Accept-Datetime`, and a browser to its replay.",
@@ -211,7 +211,7 @@ function waybackFormOf(
 ): PathForm | undefined {
   const isWayback = view.spansArchives || (purpose === "id" && request.headers[CAPTURE_USE_HEADER] === undefined);
   return request.params.collection === WAYBACK && isWayback
-    ? { collection: WAYBACK, modifier: `${purpose}_` }
+    ? { collection: WAYBACK, modifier: modifierOf(request, purpose) }
     : undefined;
 }
 
@@ -318,7 +318,7 @@ export async function sendCapture(
   const missing = reportArchives(reply, view);
   if (found === undefined) return sendAbsent(reply, { view, collection, timestamp, purpose, url, missing }, options);
   if (await leavesView(request, found, { view, purpose }, options)) {
-    const path = archivedPath(PEER_ARCHIVES, `${timestamp}${purpose}_`, url);
+    const path = archivedPath(PEER_ARCHIVES, timestamp + modifierOf(request, purpose), url);
     return reply.header("cache-control", "no-store").redirect(path, SAME_REQUEST);
   }
   const isExact = found.timestamp === timestamp;
@@ -369,6 +369,9 @@ async function sendAbsent(
 
 const isDownload = ({ params }: FastifyRequest): boolean =>
   (params as { stamp?: string }).stamp?.endsWith("dl_") === true;
+
+const modifierOf = (request: FastifyRequest, purpose: Purpose | "id"): string =>
+  isDownload(request) ? "dl_" : `${purpose}_`;
 
 const mayNeedCard = (capture: RawCapture, purpose: Purpose | "id"): boolean =>
   /^(?:mp|if|oe)$/.test(purpose) && capture.status < 300 && documentTypeOf(capture) !== undefined;

@@ -76,10 +76,11 @@ export async function sendFramed(
   };
   // The page checks that the browser can reach the site's host.
   const siteHosts = options.sites?.policySources;
+  const hostIn = async (name: string) => (askedAt === asked ? hostOf(name, shown, options, signal) : undefined);
   const restricted = await restrictedCollection(view, capture, options, signal);
   if (restricted !== undefined) {
     const place = ticketOf(restricted, reply.request, options);
-    const site = withCode(await hostOf(restricted, shown, options, signal), restricted, reply.request, options);
+    const site = withCode(await hostIn(restricted), restricted, reply.request, options);
     return sendPage(
       reply,
       (language) => replayPage({ ...shown, place, isRestricted: true, site }, language),
@@ -90,7 +91,7 @@ export async function sendFramed(
   if (heldBy !== undefined && view.audience === "member") {
     return sendPage(reply, (language) => replayPage({ ...shown, isRestricted: true, site: undefined }, language));
   }
-  const site = askedAt === asked ? await hostOf(collection, shown, options, signal) : undefined;
+  const site = await hostIn(collection);
   const replayHost = options.sites?.shared;
   const frameSources = replayHost && [policySource(replayHost)];
   return sendPage(reply, (language) => replayPage({ ...shown, site, replayHost }, language), siteHosts, frameSources);

@@ -134,7 +134,7 @@ function bar(page: ReplayPage, language: Language): Html {
   const { collection, url, timestamp, holder } = page;
   const t = REPLAY_TEXTS[language];
   const query = String(new URLSearchParams({ collection, url }));
-  return html`<header id="bar" data-collection="${collection}"${page.isRestricted ? html` data-restricted` : undefined}>${BRAND}
+  return html`<header id="bar" data-collection="${collection}"${isIncomplete(page) ? html` data-incomplete` : undefined}>${BRAND}
 <form action="${collectionPath(collection)}"><label class="unseen" for="address">${t.address}</label>
 <input id="address" name="url" type="text" inputmode="url" value="${url}" required maxlength="8192" autocapitalize="none" spellcheck="false">
 <input type="hidden" name="at" value="${timestamp}"><button>${t.go}</button></form>

@@ -4,7 +4,7 @@
   const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("archived"));
   const { root, place } = /** @type {ScriptWith<{ root: string, place?: string }>} */ (document.currentScript).dataset;
   /** The view of the frame. It stays the same if a page of another archive is shown in it, unlike that of the toolbar. */
-  let { collection } = /** @type {HTMLElement} */ (document.getElementById("bar")).dataset;
+  let { collection, incomplete } = /** @type {HTMLElement} */ (document.getElementById("bar")).dataset;
   let shown = location.pathname + location.search;
   let wanted = shown;
   let asking = false;
@@ -46,8 +46,6 @@
     if (bar === null) return;
     // A restricted page has moved the frame there.
     if (bar.dataset["collection"] === "memento_peers") collection = "memento_peers";
-    // A public page must not pose as a capture of a restricted collection.
-    if ("restricted" in bar.dataset && bar.dataset["collection"] !== collection) return;
     /** @type {HTMLElement} */ (document.getElementById("bar")).replaceWith(bar);
     document.title = page.title;
     history.replaceState(null, "", shown + wantedFragment);
@@ -59,13 +57,22 @@
     if (link !== null) document.getElementById("bar")?.append(link);
   };
 
+  /**
+   * A frame leaves its collection without a login, and a public page must not pose as a capture of a restricted one.
+   *
+   * @param {string} path
+   */
+  const credentialsFor = (path) => (path.startsWith(`${root}${collection}/`) ? "same-origin" : "omit");
+
   const follow = async () => {
     if (asking) return;
     asking = true;
     while (wanted !== shown) {
       shown = wanted;
       const headers = { accept: "text/html", "archive-part": "toolbar" };
-      const answer = await fetch(shown, { headers, cache: "no-store" }).catch(() => undefined);
+      const answer = await fetch(shown, { headers, credentials: credentialsFor(shown), cache: "no-store" }).catch(
+        () => undefined,
+      );
       document.getElementById("site-search")?.remove();
       if (answer === undefined || !isFramed(new URL(answer.url)) || wanted !== shown) continue;
       (answer.ok ? show : offerSearch)(new DOMParser().parseFromString(await answer.text(), "text/html"));
@@ -76,7 +83,10 @@
   /** @param {{ source: unknown, data: Report | null }} message */
   const hear = ({ source, data }) => {
     if (source !== frame.contentWindow || data?.archivestream !== "page") return;
-    wanted = pathOf(data) ?? wanted;
+    // The toolbar of the capture's own time would not name the missing archives. `incomplete` keeps the first page's path.
+    const path = pathOf(data) ?? wanted;
+    if (incomplete === "") incomplete = path;
+    if (path !== incomplete) [wanted, incomplete] = [path, undefined];
     wantedFragment = /#.*/s.exec(String(data.url))?.[0] ?? "";
     const isShown = wanted === location.pathname + location.search;
     if (isShown && wantedFragment !== fragment()) history.replaceState(null, "", wanted + wantedFragment);

@@ -121,7 +121,7 @@ export class CopyWaits {
       .map(({ name }) => name);
   }
 
-  /** @param isInTurns - ends at the first that answers and is not done */
+  /** @param isInTurns - ends at the first that is still at work, or too busy to say so */
   async #lackingReplicas(
     isDone: (replica: Replica, signal: AbortSignal) => Promise<boolean>,
     signal: AbortSignal,
@@ -136,7 +136,7 @@ export class CopyWaits {
       const isAbsent = (error: unknown) => (isNameUnknown(error) && !isExpected(replica.url)) || "unreachable";
       const result = await isDone(replica, within).catch(isAbsent);
       if (result !== true) lacking.push({ kind: "replica", subject: replica.url });
-      if (result === false && isInTurns) break;
+      if (isInTurns && (result === false || within.aborted)) break;
     }
     return lacking;
   }
