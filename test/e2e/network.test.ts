@@ -175,7 +175,10 @@ describe.runIf(await canRun())("a restrictive dual-stack cluster", () => {
     const sites = [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": SITES } } }];
     const ownNamespace = [{ podSelector: {} }];
     await archives.patch("library", { networkPolicy: { from: { readers: sites, peers: ownNamespace, metrics: [] } } });
-    await expect.poll(open, poll).toEqual([true, false, false]);
+    // Readers may also use the port for peers.
+    await expect.poll(open, poll).toEqual([true, true, false]);
+    await archives.patch("library", { networkPolicy: { from: { readers: [], metrics: sites } } });
+    await expect.poll(open, poll).toEqual([false, false, true]);
     expect(await connect(NAMESPACE, "annex-0", address, 8443)).toBe("open");
     await archives.ready("archivenode/library");
     await archives.patch("library", { networkPolicy: null });
