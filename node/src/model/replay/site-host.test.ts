@@ -79,7 +79,11 @@ test("every label decodes to its site, and no two sites share one", async () => 
 test("the browser script encodes and decodes hosts by the same rules", async () => {
   const script = readFileSync(new URL("../../replay/sites/in-site-hosts.js", import.meta.url), "utf8");
   const run = (document: object) =>
-    runInNewContext(`(() => {${script}\nreturn { labelOf, recordedOrigin }; })()`, { document, URL }) as {
+    runInNewContext(`(() => {${script}\nreturn { labelOf, recordedOrigin }; })()`, {
+      document,
+      URL,
+      origin: "null",
+    }) as {
       readonly labelOf: (url: URL) => string | undefined;
       readonly recordedOrigin: (origin: string) => string;
     };
