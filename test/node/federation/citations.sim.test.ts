@@ -73,6 +73,8 @@ beforeAll(async () => {
   await store(third, "default", record(`${SITE}twice`, { body: "third" }));
   await partner.addMirror("kept", origin, { collection: "town" });
   await partner.untilShown("kept", MINUTES);
+  const hasAll = async () => !(await get(origin, linkOf(MINUTES, "forged"))).text.includes("No answer from");
+  await origin.until("both peers to answer", hasAll);
 }, SLOW_MS);
 afterAll(() => open.disposeAsync(), SLOW_MS);
 
