@@ -186,7 +186,9 @@ test("a role with only exec uses the pod, but cannot upload", async () => {
   const { exitCode, stderr } = await plugin.run("watch", "library", "remove", "none", "--json");
   expect([exitCode, JSON.parse(stderr)]).toMatchObject([1, { error: { code: "not-found" } }]);
   await writeFile(join(plugin.folder, "one.warc.gz"), sampleFile({ name: "refused", pages: 1 }).bytes);
-  expect((await plugin.run("upload", "library", "one.warc.gz")).stderr).toMatch(/forbidden/i);
+  // The Secret and the forward are requested together, and the first refusal is shown.
+  const refused = await plugin.run("upload", "library", "one.warc.gz");
+  expect(refused.stderr).toMatch(/forbidden|you may not read the Secret/i);
   expect(await plugin.calls("exec")).toHaveLength(2);
   await plugin.run("import", "library", "pywb", "old/wayback", "--all-files");
   const claims = "/etc/archive-node/allowed/volumes";
