@@ -172,23 +172,26 @@ test("searches are refused while the rewrite of the index holds up the takedown 
   expect(await search()).toContain(kept.urls[0]);
 });
 
-test("the pictures of the page are deleted although nobody asks for them again", async () => {
-  await using cleanUp = new AsyncDisposableStack();
-  const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
-  const { dataDir } = archive.place;
-  const pictures = () => ["thumbnails", "comparisons"].map((name) => globSync(`${dataDir}/${name}/**/*.jpg`).length);
-  await archive.upload("default", erased, kept);
-  // The simulation has no browser that could compare pages.
-  await archive.restart(async () => {
-    const store = new ComparisonStore(join(dataDir, "comparisons"));
-    const result = { collection: "default", timestamp, missing: 0, comparedAt: date };
-    for (const page of [url, ...kept.urls]) await store.add({ ...result, url: page }, { preview: screenshot });
-  });
-  await archive.api.get(`/_thumbnails/default/${timestamp}?url=${url}`);
-  expect(pictures()).toEqual([1, 2]);
+test.for(["file", "page"])(
+  "the pictures of an erased %s are deleted although nobody asks for them again",
+  async (kind) => {
+    await using cleanUp = new AsyncDisposableStack();
+    const { archive } = await MirrorArchive.startAll(cleanUp, "archive");
+    const { dataDir } = archive.place;
+    const pictures = () => ["thumbnails", "comparisons"].map((name) => globSync(`${dataDir}/${name}/**/*.jpg`).length);
+    await archive.upload("default", erased, kept);
+    // The simulation has no browser that could compare pages.
+    await archive.restart(async () => {
+      const store = new ComparisonStore(join(dataDir, "comparisons"));
+      const result = { collection: "default", timestamp, missing: 0, comparedAt: date };
+      for (const page of [url, ...kept.urls]) await store.add({ ...result, url: page }, { preview: screenshot });
+    });
+    await archive.api.get(`/_thumbnails/default/${timestamp}?url=${url}`);
+    expect(pictures()).toEqual([1, 2]);
 
-  await archive.api.withdraw(erased.sha256);
-  await world.pass("65s");
-  expect(pictures()).toEqual([0, 1]);
-  expect(filesWithWord([join(dataDir, "comparisons")], "ann")).toEqual([]);
-});
+    if (kind === "file") await archive.api.withdraw(erased.sha256).then(() => world.pass("65s"));
+    else await untilErasure(archive, await erase(archive, url, { collection: "default" }), "complete");
+    expect(pictures()).toEqual([0, 1]);
+    expect(filesWithWord([join(dataDir, "comparisons")], "ann")).toEqual([]);
+  },
+);

@@ -249,7 +249,7 @@ test("an exclusion hides them too, also while the file of another collection is 
   await world.pass("10s");
   await owner.declare({ name: collection, exclude: [ANN] });
   await world.pass("10s");
-  expect(await listed(owner)).toBe("0001");
+  expect(await listed(owner)).toBe(NONE);
   await world.pass("3m");
   expect(await listed(owner)).toBe(WITHOUT_ANN);
 });
@@ -300,7 +300,7 @@ test("a complete mirror shows those of other pages, until its owner has a file t
 const conversion = (uri: string, name: string) =>
   warcRecord({ type: "conversion", uri, block: name, fields: { "WARC-Refers-To": id(name) } });
 
-test("an exclusion hides a conversion at another host, also at an incomplete mirror, and others stay throughout", async () => {
+test("an exclusion hides a conversion at another host, also at an incomplete mirror", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner, holder } = await MirrorArchive.startAll(stack, "owner", "holder");
   const texts = ["ann", "bob"].map((name) => conversion(`https://texts.example/${name}`, name));
@@ -315,9 +315,71 @@ test("an exclusion hides a conversion at another host, also at an incomplete mir
   await owner.declare({ name: collection, exclude: [ANN] });
   await owner.api.upload(pages, collection);
   await world.pass("10s");
-  expect(await shown(owner)).toContain("bob");
+  expect(await shown(owner)).toEqual([]);
   await world.pass("2m");
-  expect([await shown(owner), await shown(holder)]).toEqual([["bob"], ["bob"]]);
+  expect([await shown(owner), await shown(holder)]).toEqual([["bob"], []]);
+});
+
+const found = async (archive: MirrorArchive, word: string) =>
+  (await (await read(archive, `/api/v1/search?q=${word}`)).text()).includes("texts.example/");
+const inCalendar = async (archive: MirrorArchive, name: string) =>
+  (await read(archive, `/town/*/https://texts.example/${name}`)).status === 200;
+const text = (name: string, word: string, fields: Record<string, string>) =>
+  warcRecord({
+    type: "conversion",
+    uri: `https://texts.example/${name}`,
+    contentType: "text/plain",
+    block: word,
+    fields,
+  });
+
+test.for([
+  ["an id", { "WARC-Refers-To": id("ann") }],
+  ["its address", { "WARC-Refers-To-Target-URI": ANN }],
+] as const)("a conversion that names its page by %s leaves the search and the calendar with it", async ([, fields]) => {
+  await using stack = new AsyncDisposableStack();
+  const texts = gzipEach([text("ann", SECRET, fields), text("bob", KEPT, { "WARC-Refers-To": id("bob") })]);
+  const owner = await start(stack, pages, texts);
+  const shown = async () => [await found(owner, SECRET), await inCalendar(owner, "ann"), await found(owner, KEPT)];
+  await world.pass("10s");
+  expect(await shown()).toEqual([true, true, true]);
+  using reads = slowReads(60_000);
+  const page = await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect((await shown()).slice(0, 2)).toEqual([false, false]);
+  await world.pass("2m");
+  reads.mockRestore();
+  await owner.restart();
+  expect(await shown()).toEqual([false, false, true]);
+  await owner.place.ask("withdrawn-page-restore", { collection, id: page?.id ?? "" });
+  expect(await shown()).toEqual([true, true, true]);
+});
+
+test("the texts of a WET file stay while the file of an excluded page is read", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  await owner.api.upload(pages, collection);
+  await owner.api.upload(
+    gzipEach([text("bob", KEPT, { "WARC-Refers-To": id("bob") })]),
+    collection,
+    "?filename=a.warc.wet.gz",
+  );
+  using _reads = slowReads(60_000);
+  await owner.declare({ name: collection, exclude: [ANN] });
+  await world.pass("10s");
+  expect([await found(owner, KEPT), await inCalendar(owner, "bob")]).toEqual([true, true]);
+});
+
+test("they stay hidden, and are reported, if the page's file was erased before its exclusion", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  await owner.declare({ name: collection });
+  for (const file of [pages, meta]) await owner.api.upload(file, collection);
+  await owner.place.command("withdraw", sha256Of(pages), "--erase", "--collection", collection);
+  await owner.declare({ name: collection, exclude: [ANN] });
+  await world.pass("10s");
+  expect(await listed(owner)).toBe(NONE);
+  expect((await owner.api.get("/api/v1/status")).text).toContain("records-in-doubt");
 });
 
 test("a file with an excluded page casts doubt at once, also during the reads of another collection", async () => {
@@ -332,7 +394,7 @@ test("a file with an excluded page casts doubt at once, also during the reads of
   expect(await listed(owner)).toBe("1011");
   await owner.api.upload(pages, collection);
   await world.pass("5s");
-  expect(await listed(owner)).toBe("0001");
+  expect(await listed(owner)).toBe(NONE);
 });
 
 test("they are hidden when the withdrawal is acknowledged, and the page's file is read once", async () => {

@@ -8,6 +8,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
+import { CONVERSIONS } from "./conversions.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { BY_SOURCE } from "./policy-copies.ts";
 import { RECORD_IDS, SETTLED } from "./record-ids.ts";
@@ -49,6 +50,7 @@ const ADDITIONS = {
   blobs_unread: UNREAD_FILES,
   record_ids: RECORD_IDS,
   settled_orphans: SETTLED,
+  attached_conversions: CONVERSIONS,
   takedown_index: TAKEDOWN_INDEX,
   capture_blocks: CAPTURE_BLOCKS,
   blobs_by_source: BY_SOURCE,

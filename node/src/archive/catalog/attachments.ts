@@ -6,15 +6,17 @@
  * is read again, each record that may be attached counts as belonging to every page. It is -1 if such a file is assumed to have
  * none, which is enough for hiding. With either value the file is unread, and an erasure in its collection reads it.
  */
+
 import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
-import { mayBeAttached } from "../captures/record-address.ts";
+import { isHostKey, mayBeAttached } from "../captures/record-address.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
 import { storedName } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
 import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidden-captures.ts";
 import type { SeenCapture } from "./access.ts";
+import { type HiddenConversion, hiddenConversions } from "./conversions.ts";
 import { onlyKey } from "./key-ranges.ts";
 import { pagesOfOrphans } from "./orphans.ts";
 import { ADD_CAPTURES, IN_DOUBT, storeOrphans } from "./record-ids.ts";
@@ -197,7 +199,7 @@ const AT_SECOND = `SELECT ${PAGES_COLUMN}, t.url FROM captures t INDEXED BY capt
 
 /**
  * The attached records of hidden pages as ranges of one key and one second, which holders of earlier releases can hide. Leaves
- * out what the given ranges cover, and a range that would also hide the record of another page, because all holders get it.
+ * out what the given ranges cover, and a range such as `file:///` that would also hide the record of another page.
  */
 function attachedRanges(database: DatabaseSync, input: AttachedInput): readonly HiddenCaptures[] {
   const captures = attachmentsOf(database, input).flatMap(({ capture }) => capture ?? []);
@@ -209,8 +211,10 @@ function attachedRanges(database: DatabaseSync, input: AttachedInput): readonly 
   };
   return captures.flatMap(({ urlkey, timestamp }) => {
     if (hiding.hides(urlkey, timestamp)) return [];
+    const range = { ...onlyKey(urlkey), timeFrom: timestamp, timeTo: timestamp };
+    if (isHostKey(urlkey)) return range;
     const rows = prepared(database, AT_SECOND).all({ collection: input.collection, urlkey, time: Number(timestamp) });
-    return rows.every(isHidden) ? { ...onlyKey(urlkey), timeFrom: timestamp, timeTo: timestamp } : [];
+    return rows.every(isHidden) ? range : [];
   });
 }
 
@@ -257,6 +261,7 @@ export interface AttachmentReads {
   readonly attachmentsOf: (input: AttachedInput) => readonly Attachment[];
   readonly attachmentsWithTrash: (input: AttachedInput) => readonly Attachment[];
   readonly attachedRanges: (input: AttachedInput) => readonly HiddenCaptures[];
+  readonly hiddenConversions: (input: AttachedInput) => readonly HiddenConversion[];
   readonly hasUntoldAttachments: (input: AttachedInput) => boolean;
   readonly filesWithAttached: (input: AttachedFilesInput) => readonly string[];
   readonly pagesOfCopies: (captures: readonly Copy[]) => readonly (readonly PageCapture[])[];
@@ -282,6 +287,7 @@ export function attachmentReads(database: DatabaseSync): AttachmentReads {
     attachmentsWithTrash: ({ collection, ranges }) =>
       Object.values(withTrash(collection)).flatMap((name) => attachmentsOf(database, { collection: name, ranges })),
     attachedRanges: (input) => attachedRanges(database, input),
+    hiddenConversions: (input) => hiddenConversions(database, input),
     hasUntoldAttachments: (input) => hasUntoldAttachments(database, input),
     filesWithAttached: (input) => filesWithAttached(database, input),
     pagesOfCopies: (captures) => captures.map((capture) => pagesOfCopy(database, capture)),

@@ -380,13 +380,14 @@ export type CatalogReads = JournalReads &
     readonly hasOrphans: RecordIdReads["hasOrphans"];
     readonly unidentified: RecordIdReads["unidentified"];
     readonly forgottenFiles: RecordIdReads["forgottenFiles"];
-    readonly hasUnsettled: RecordIdReads["hasUnsettled"];
-    readonly settlementOf: RecordIdReads["settlementOf"];
+    readonly hasDoubted: RecordIdReads["hasDoubted"];
+    readonly isSettled: RecordIdReads["isSettled"];
     readonly orphansIn: RecordIdReads["orphansIn"];
     readonly filesWithOrphans: RecordIdReads["filesWithOrphans"];
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
     readonly attachmentsWithTrash: AttachmentReads["attachmentsWithTrash"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];
+    readonly hiddenConversions: AttachmentReads["hiddenConversions"];
     readonly hasUntoldAttachments: AttachmentReads["hasUntoldAttachments"];
     readonly filesWithAttached: AttachmentReads["filesWithAttached"];
     readonly pagesOfCopies: AttachmentReads["pagesOfCopies"];

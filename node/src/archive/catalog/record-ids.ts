@@ -24,24 +24,28 @@ export const RECORD_IDS = `CREATE TABLE record_ids (collection TEXT NOT NULL, id
 
 /**
  * An orphan without a known page is in doubt, and hidden with any page, unless its collection is settled: all files with hidden
- * pages are read, so it belongs to none of them. An incomplete mirror may lack the page's file, and the files of a rule may be unread. Then only conversions (`is_mirror`)
- * are cleared, because files of extracted text (WET) consist of them. They are the orphans without an `id`.
+ * pages are read, so it belongs to none of them. A row with `is_mirror` settles nothing. Conversions are the orphans without an `id`.
  */
 export const SETTLED = `CREATE TABLE settled_orphans (collection TEXT PRIMARY KEY, is_mirror INTEGER NOT NULL) WITHOUT ROWID;
-  CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id);
-  CREATE INDEX orphans_with_id ON orphans (collection) WHERE id IS NOT NULL`;
+  CREATE INDEX orphans_by_file ON orphans (blob, offset, skip, id)`;
 const WITHOUT_PAGE =
   "NOT EXISTS (SELECT 1 FROM attachments a WHERE a.blob = o.blob AND a.offset = o.offset AND a.skip = o.skip)";
+/** The condition on a row `b` of `blobs`. A WET file has many conversions, each at the address of its own page. */
+export const IS_TEXT_FILE = "coalesce(b.filename LIKE '%.wet' OR b.filename LIKE '%.wet.gz', 0)";
 /** The condition on a row `o` of `orphans`. */
-export const IN_DOUBT = `NOT EXISTS (SELECT 1 FROM settled_orphans s
-  WHERE s.collection = o.collection AND (NOT s.is_mirror OR o.id IS NULL)) AND ${WITHOUT_PAGE}`;
+export const IN_DOUBT = `NOT EXISTS (SELECT 1 FROM settled_orphans s WHERE s.collection = o.collection AND NOT s.is_mirror)
+  AND ${WITHOUT_PAGE} AND NOT (o.id IS NULL AND EXISTS (SELECT 1 FROM blobs b WHERE b.sequence = o.blob AND ${IS_TEXT_FILE}))`;
 
-export type Settlement = "in-doubt" | "settled" | "only-conversions";
+export const hasOrphans = (database: DatabaseSync, collection: string): boolean =>
+  prepared(database, "SELECT 1 FROM orphans WHERE collection = ? LIMIT 1").get(collection) !== undefined;
 
-function settleOrphans(database: DatabaseSync, collection: string, settlement: Settlement): void {
+export const isSettled = (database: DatabaseSync, collection: string): boolean =>
+  prepared(database, "SELECT 1 FROM settled_orphans WHERE collection = ? AND NOT is_mirror").get(collection) !==
+  undefined;
+
+function settleOrphans(database: DatabaseSync, collection: string, settled: boolean): void {
   prepared(database, "DELETE FROM settled_orphans WHERE collection = ?").run(collection);
-  if (settlement === "in-doubt") return;
-  prepared(database, "INSERT INTO settled_orphans VALUES (?, ?)").run(collection, Number(settlement !== "settled"));
+  if (settled) prepared(database, "INSERT INTO settled_orphans VALUES (?, 0)").run(collection);
 }
 
 const ADD_ID = "INSERT OR IGNORE INTO record_ids VALUES (?, ?, ?, ?)";
@@ -109,12 +113,12 @@ export interface FoundIds {
   readonly ids: readonly RecordId[];
   /** The hash of a file whose ids are all stored with these. */
   readonly completes?: string | undefined;
-  readonly settlement?: Settlement;
+  readonly settled?: boolean;
 }
 
 /** Call it in a transaction. */
-export function storeRecordIds(database: DatabaseSync, { collection, ids, completes, settlement }: FoundIds): void {
-  if (settlement) settleOrphans(database, collection, settlement);
+export function storeRecordIds(database: DatabaseSync, { collection, ids, completes, settled }: FoundIds): void {
+  if (settled !== undefined) settleOrphans(database, collection, settled);
   for (const one of ids) prepared(database, ADD_ID).run(collection, ...one);
   passOn(
     database,
@@ -140,9 +144,8 @@ export interface UnidentifiedFile {
 
 export interface RecordIdReads {
   readonly hasOrphans: (collection: string) => boolean;
-  /** Whether an orphan without a known page is no conversion. */
-  readonly hasUnsettled: (collection: string) => boolean;
-  readonly settlementOf: (collection: string) => Settlement;
+  readonly hasDoubted: (collection: string) => boolean;
+  readonly isSettled: (collection: string) => boolean;
   /** Those of the collection's present and former files whose ids are not stored, except if a longer version has their records. */
   readonly unidentified: (files: {
     readonly collection: string;
@@ -158,8 +161,8 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
-const ANY_WITH_ID = `SELECT 1 FROM orphans o INDEXED BY orphans_with_id WHERE collection = ? AND id IS NOT NULL
-  AND ${WITHOUT_PAGE} LIMIT 1`;
+const ANY_DOUBTED = `SELECT 1 FROM blobs b CROSS JOIN orphans o ON o.blob = b.sequence
+  WHERE b.collection = (SELECT id FROM collections WHERE name = ?) AND NOT ${IS_TEXT_FILE} AND ${IN_DOUBT} LIMIT 1`;
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
   GROUP BY hash HAVING max(blob) = 0`;
 const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT blob FROM orphans o WHERE collection = ?
@@ -167,14 +170,9 @@ const WITH_ORPHANS = `SELECT hash, filename FROM blobs WHERE sequence IN (SELECT
 
 export function recordIdReads(database: DatabaseSync): RecordIdReads {
   return {
-    hasOrphans: (collection) =>
-      prepared(database, "SELECT 1 FROM orphans WHERE collection = ? LIMIT 1").get(collection) !== undefined,
-    hasUnsettled: (collection) => prepared(database, ANY_WITH_ID).get(collection) !== undefined,
-    settlementOf: (collection) => {
-      const row = prepared(database, "SELECT is_mirror FROM settled_orphans WHERE collection = ?").get(collection);
-      if (row === undefined) return "in-doubt";
-      return row["is_mirror"] === 1 ? "only-conversions" : "settled";
-    },
+    hasOrphans: (collection) => hasOrphans(database, collection),
+    hasDoubted: (collection) => prepared(database, ANY_DOUBTED).get(collection) !== undefined,
+    isSettled: (collection) => isSettled(database, collection),
     unidentified: ({ collection, hashes }) =>
       prepared(database, UNIDENTIFIED)
         .all({ collection, hashes: JSON.stringify(hashes) })

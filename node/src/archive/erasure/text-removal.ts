@@ -20,9 +20,8 @@ export interface TextServices {
  */
 export async function removeText(
   { offloads, siteList, withdrawals }: TextServices,
-  awaited: number,
+  { awaited, cleanUpTo }: { readonly awaited: number; readonly cleanUpTo: number },
   signal: AbortSignal,
-  cleanUpTo = Number.POSITIVE_INFINITY,
 ): Promise<boolean> {
   const firstAfter = async (done: number): Promise<number> =>
     (await offloads.withdrawnAfter(done, 1, signal))[0]?.sequence ?? Number.POSITIVE_INFINITY;
@@ -40,6 +39,6 @@ export function textRemover(services: TextServices): (journalBytes: number, sign
   return async (journalBytes, signal) => {
     if ((await services.journal.place(signal)).bytes < journalBytes) return false;
     const awaited = sequences.getOrInsert(journalBytes, await services.offloads.lastSequence(signal));
-    return removeText(services, awaited, signal);
+    return removeText(services, { awaited, cleanUpTo: awaited }, signal);
   };
 }

@@ -11,6 +11,8 @@ export interface TextWaitsParts {
   readonly services: TextServices;
   /** The text of the files that were withdrawn up to this sequence has left the object store. */
   readonly snapshotsCleanUpTo: () => number;
+  /** Deletes the thumbnails and screenshots that were made from withdrawn files. */
+  readonly removePictures: (signal: AbortSignal) => Promise<unknown>;
   /** Asks the read replicas to remove the text of the files that this much of the journal withdraws. @returns what is left */
   readonly textAtReplicas: (journalBytes: number, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
 }
@@ -36,7 +38,7 @@ export class TextWaits {
 
   /** Ask only when nothing else is left. Later withdrawals do not prolong the wait. */
   async obstacles(erasure: Erasure, signal: AbortSignal): Promise<readonly ErasureObstacle[]> {
-    const { services, snapshotsCleanUpTo, textAtReplicas } = this.#parts;
+    const { services, snapshotsCleanUpTo, removePictures, textAtReplicas } = this.#parts;
     const key = erasureKey(erasure);
     if (erasure.completedAt !== undefined && !this.#awaited.has(key)) return [];
     const awaited = this.#awaited.get(key) ?? {
@@ -44,7 +46,9 @@ export class TextWaits {
       journalBytes: (await services.journal.place(signal)).bytes,
     };
     this.#awaited.set(key, awaited);
-    if (!(await removeText(services, awaited.sequence, signal, snapshotsCleanUpTo()))) return [{ kind: "text" }];
+    if (!(await removeText(services, { awaited: awaited.sequence, cleanUpTo: snapshotsCleanUpTo() }, signal)))
+      return [{ kind: "text" }];
+    await removePictures(signal);
     const left = await textAtReplicas(awaited.journalBytes, signal);
     if (left.length === 0) this.#awaited.delete(key);
     return left;

@@ -15,13 +15,7 @@ import { placeKey } from "../captures/record-place.ts";
 import { isVisible, scopeOf } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
-import {
-  ERASED_IDS,
-  type RecordId,
-  type RecordIdReads,
-  type Settlement,
-  type UnidentifiedFile,
-} from "../catalog/record-ids.ts";
+import { ERASED_IDS, type RecordId, type RecordIdReads, type UnidentifiedFile } from "../catalog/record-ids.ts";
 import type { LacksFiles } from "../collections/partial-mirrors.ts";
 import type { EditService } from "../edits/edits.ts";
 import { type Erasure, fileKey, type Rewrite } from "../erasure/erasure-store.ts";
@@ -29,7 +23,7 @@ import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { FileEvents } from "../storage/file-events.ts";
-import type { Hiding } from "./hidden-captures.ts";
+import type { HiddenConversions } from "./hidden-conversions.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface RecordIdParts {
@@ -37,6 +31,7 @@ interface RecordIdParts {
   readonly parser: Pick<ArchiveParser, "findIds">;
   readonly edits: Pick<EditService, "get" | "write">;
   readonly withdrawnPages: Pick<WithdrawnPages, "hiddenIn">;
+  readonly conversions: Pick<HiddenConversions, "refresh">;
   readonly collections: () => readonly CollectionConfig[];
   readonly lacksFiles: LacksFiles;
   readonly fileEvents: Pick<FileEvents, "next" | "notify">;
@@ -56,7 +51,6 @@ const recordId = (id: string, { urlkey, timestamp }: PageCapture): RecordId => [
   urlkey.slice(0, KEY_CHARS),
   Number(timestamp),
 ];
-const isStored = ({ size }: UnidentifiedFile): boolean => size !== undefined;
 const editKey = ({ collection, hash }: FileName, part: number): string => `${collection}/${hash}/${part}`;
 
 export class RecordIds extends BackgroundTask {
@@ -67,7 +61,7 @@ export class RecordIds extends BackgroundTask {
   readonly #reading = new Map<string, Promise<boolean>>();
   /** The collections whose last `learn` has failed. */
   readonly #failed = new Set<string>();
-  /** The mirrors that hide orphans, because they may lack the file of their page. */
+  /** The collections that hide orphans, because they may lack the file of their page. */
   readonly #incomplete = new Set<string>();
   /** The last call of `learn`, by collection. */
   readonly #lastTurns = new Map<string, symbol>();
@@ -85,7 +79,7 @@ export class RecordIds extends BackgroundTask {
   get causes(): readonly string[] {
     return [
       ...Array.from(this.#failed, (name) => `${name}: a file with a hidden page cannot be read`),
-      ...Array.from(this.#incomplete, (name) => `${name}: the mirror lacks files of its owner`),
+      ...Array.from(this.#incomplete, (name) => `${name}: a file that may have a hidden page is missing`),
     ];
   }
 
@@ -146,58 +140,59 @@ export class RecordIds extends BackgroundTask {
     const { index, fileEvents } = this.#parts;
     if (doubt === undefined) this.#incomplete.delete(collection);
     if (doubt === undefined) return true;
-    const { turn, unread, settlement } = doubt;
+    const { turn, unread, isWhole } = doubt;
     let isDone = true;
     for (const [hash, size] of unread)
       if (!(await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal))) isDone = false;
     // A later call may know of further pages.
     if (this.#lastTurns.get(collection) !== turn) fileEvents.notify();
-    else if (isDone) await this.#settle(collection, settlement, signal);
-    if (settlement !== "settled" && (await index.read("hasUnsettled", collection, signal)))
-      this.#incomplete.add(collection);
+    else if (isDone) await this.#settle(collection, isWhole, signal);
+    await this.#parts.conversions.refresh(collection, signal);
+    if (!isWhole && (await index.read("hasDoubted", collection, signal))) this.#incomplete.add(collection);
     else this.#incomplete.delete(collection);
     return isDone;
   }
 
-  /** Puts the orphans in doubt if a file with a hidden page is unread. @returns `undefined` if nothing is hidden, or there is no orphan */
   async #doubt(collection: string, signal: AbortSignal) {
+    const doubt = await this.#doubtOrphans(collection, signal);
+    await this.#parts.conversions.refresh(collection, signal);
+    return doubt;
+  }
+
+  /** Puts the orphans in doubt if a file with a hidden page is unread. @returns `undefined` if nothing is hidden, or there is no orphan */
+  async #doubtOrphans(collection: string, signal: AbortSignal) {
     const { index, withdrawnPages, collections } = this.#parts;
     const config = collections().find(({ name }) => name === collection);
-    const { hidings = [], cutoff } = (config && scopeOf(config, new Date())) ?? {};
     const withdrawn = withdrawnPages.hiddenIn(collection);
-    if (withdrawn === undefined && hidings.length === 0 && cutoff === undefined) return undefined;
+    const { hidings = [withdrawn ?? []].flat(), cutoff } = (config && scopeOf(config, new Date(), withdrawn)) ?? {};
+    if (hidings.length === 0 && cutoff === undefined) return undefined;
     if (!(await index.read("hasOrphans", collection, signal))) return undefined;
     const turn = Symbol();
     this.#lastTurns.set(collection, turn);
-    const ofWithdrawn = await this.#unidentified(collection, withdrawn ? [withdrawn] : [], signal);
-    const files = [...ofWithdrawn, ...(await this.#unidentified(collection, hidings, signal))];
-    const unread = new Map(files.flatMap(({ hash, size }) => (size === undefined ? [] : [[hash, size]])));
-    const isWhole = config?.mirror === undefined || (await this.#hasHadAll(collection, files, signal));
-    // A rule can cover nearly all files. Conversions stay meanwhile, because it applies to their own addresses.
-    if (ofWithdrawn.some(isStored)) await this.#settle(collection, "in-doubt", signal);
-    else if ((unread.size > 0 || !isWhole) && this.#lastTurns.get(collection) === turn)
-      await this.#settle(collection, "only-conversions", signal);
-    return { turn, unread, settlement: isWhole ? "settled" : "only-conversions" } as const;
-  }
-
-  async #unidentified(collection: string, hidings: readonly Hiding[], signal: AbortSignal) {
-    const { index } = this.#parts;
     const ranges = hidings.flatMap((hiding) => hiding.ranges());
-    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
-    return index.read("unidentified", { collection, hashes }, signal);
+    const hashes = [
+      ...(await index.read("filesEverWith", { collection, ranges }, signal)),
+      ...(await index.read("forgottenFiles", collection, signal)),
+    ];
+    const files = await index.read("unidentified", { collection, hashes }, signal);
+    const unread = new Map(files.flatMap(({ hash, size }) => (size === undefined ? [] : [[hash, size]])));
+    const isWhole = !(await this.#lacksIds(collection, files));
+    if (unread.size > 0 || !isWhole) await this.#settle(collection, false, signal);
+    return { turn, unread, isWhole };
   }
 
-  /** Whether a mirror has or had each file that its owner has signed, and can still read those with hidden pages. */
-  async #hasHadAll(collection: string, files: readonly UnidentifiedFile[], signal: AbortSignal): Promise<boolean> {
-    const { index, lacksFiles } = this.#parts;
-    if (!files.every(isStored)) return false;
-    return !(await lacksFiles(collection)) && (await index.read("forgottenFiles", collection, signal)).length === 0;
+  /** Whether a file that may have a hidden page has gone before its ids were read, or has never reached a mirror. */
+  async #lacksIds(collection: string, files: readonly UnidentifiedFile[]): Promise<boolean> {
+    const { collections, edits, lacksFiles } = this.#parts;
+    for (const { hash, size } of files)
+      if (size === undefined && !(await edits.get(ERASED_IDS, editKey({ collection, hash }, 0)))) return true;
+    return collections().some(({ name, mirror }) => name === collection && mirror) && lacksFiles(collection);
   }
 
-  async #settle(collection: string, settlement: Settlement, signal: AbortSignal): Promise<void> {
+  async #settle(collection: string, settled: boolean, signal: AbortSignal): Promise<void> {
     const { index, fileEvents } = this.#parts;
-    if ((await index.read("settlementOf", collection, signal)) === settlement) return;
-    await index.identify({ collection, ids: [], settlement });
+    if ((await index.read("isSettled", collection, signal)) === settled) return;
+    await index.identify({ collection, ids: [], settled });
     fileEvents.notify();
   }
 

@@ -11,7 +11,6 @@ import { isCompanionName } from "../../contract/collections/companion-name.ts";
 import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import type { CaptureOfPeer, HoldingQueries } from "../archive.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
-import { isHostKey } from "../captures/record-address.ts";
 import { type AccessScope, isVisible, keysOf, scopeOf } from "../catalog/access.ts";
 import type { LocalCapture } from "../catalog/calls.ts";
 import { ruleSetOf } from "../catalog/rule-set.ts";
@@ -68,7 +67,12 @@ export function createWithheld(parts: WithheldParts): Withheld {
     // A freed file still belongs to its collection.
     const own = isOpen ? [] : [...freed, ...(await holdings.heldAmong(captures.map(identityOf), signal))];
     const signed = await signedAmong(parts, restricting, captures, signal);
-    const pagesOf = await attachedAmong(holdings, captures, signal);
+    const pagesOf = await attachedAmong(
+      holdings,
+      captures,
+      hasRestrictions(all, withdrawnPages.hidden, "member"),
+      signal,
+    );
     const restricted = restrictedPlaces({ all, withdrawnPages, pagesOf }, captures, [...own, ...signed], audience);
     const pagesOfMirrors = mirrors.flatMap(({ name }) => withdrawnPages.hiddenIn(name) ?? []);
     const isHiddenByMirror = hiddenByAddress(mirrors, pagesOfMirrors);
@@ -89,9 +93,10 @@ type PagesOf = (capture: CaptureOfPeer) => readonly PageCapture[];
 async function attachedAmong(
   holdings: WithheldParts["holdings"],
   captures: readonly CaptureOfPeer[],
+  hidesPages: boolean,
   signal: AbortSignal,
 ): Promise<PagesOf> {
-  const asked = captures.filter(({ urlkey }) => !isHostKey(urlkey));
+  const asked = hidesPages ? captures.filter(({ timestamp }) => timestamp !== undefined) : [];
   const found = asked.length === 0 ? [] : await holdings.pagesOfCopies(asked.map(identityOf), signal);
   const pages = new Map(asked.map((capture, at) => [capture, found[at]]));
   return (capture) => pages.get(capture) ?? [];

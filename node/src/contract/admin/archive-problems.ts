@@ -116,7 +116,7 @@ export const PROBLEM_KINDS = {
   "records-in-doubt": warning(
     "collections",
     "records that name their page only by an id are hidden, because they may belong to a hidden page",
-    "Repair or withdraw an unreadable file. A mirror needs all files, which it may get only as a custodian.",
+    "Repair or withdraw an unreadable file. A mirror needs all files, which it may get only as a custodian. If the file was erased, move the files with such records to another collection.",
   ),
   "withdrawal-requested": warning("collections", "a peer asks for a withdrawal", "Accept or reject the request."),
 

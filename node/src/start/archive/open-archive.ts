@@ -48,6 +48,7 @@ import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import { TrialList } from "../../archive/trials/trial-list.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
+import { HiddenConversions } from "../../archive/withdrawals/hidden-conversions.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
 import { carryWithdrawals } from "../../archive/withdrawals/moved-files.ts";
 import { RecordIds } from "../../archive/withdrawals/record-ids.ts";
@@ -178,7 +179,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const exportReader = new ContentReader();
   const scopes = scopesOf(
     () => collectionList.all(),
-    (collection) => withdrawnPages.hiddenIn(collection),
+    (collection) => conversions.hiddenIn(collection),
     (name) => trialList.parentOf(name),
   );
   const fileIndex = new FileIndex({
@@ -238,8 +239,21 @@ export function openArchive(parts: ArchiveParts): Archive {
   const withdrawnPages = new WithdrawnPages(edits, (collection) => withdrawalCounts.add(collection, "pages"));
   const collections = () => collectionList.all();
   const erasureStore = new ErasureStore(edits);
+  const conversions = new HiddenConversions({
+    index,
+    withdrawnPages,
+    collections,
+    onChange: () => fileEvents.notify(),
+  });
   const recordIds = new RecordIds({
-    ...{ index, parser, edits, withdrawnPages, collections, fileEvents, logger },
+    index,
+    parser,
+    edits,
+    withdrawnPages,
+    conversions,
+    collections,
+    fileEvents,
+    logger,
     lacksFiles: (collection) => lacksFiles(collection),
   });
   state.check("records-in-doubt", () => recordIds.causes);
@@ -281,7 +295,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   const siteList = new SiteList({
     files: { sites: dataFiles(dataDir).sites, catalog: dataFiles(dataDir).catalog, locations: locationSettings },
     settings,
-    withdrawnIn: (collection) => withdrawnPages.hiddenIn(collection),
+    withdrawnIn: (collection) => conversions.hiddenIn(collection),
     doubtsIn: siteHistories.doubtsIn,
     catalogPosition: async (signal) => {
       // The list reads a page of each site, and searches need the bucket first.
@@ -356,6 +370,7 @@ export function openArchive(parts: ArchiveParts): Archive {
     settings.onChange("collections", () => void reportUndeclared().catch(() => undefined));
     settings.onChange("collections", () => void recordIds.doubtAll());
     mirrorStates.onChange((names) => void recordIds.doubtAll(names));
+    for (const { name } of collections()) await conversions.refresh(name, signal);
     await fullText.start(signal);
     volume.start();
     watch.start();
@@ -398,6 +413,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       edits,
       withdrawnPages,
       erasureStore,
+      conversions,
       recordIds,
       lacksFiles,
       withdrawalCounts,

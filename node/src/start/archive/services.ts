@@ -53,6 +53,7 @@ import {
   versionsOf,
 } from "../../archive/withdrawals/file-versions.ts";
 import { type Hiding, hiddenCaptures, hidingOf } from "../../archive/withdrawals/hidden-captures.ts";
+import type { HiddenConversions } from "../../archive/withdrawals/hidden-conversions.ts";
 import { previewHidden } from "../../archive/withdrawals/hidden-preview.ts";
 import { type OtherCollections, otherCollections } from "../../archive/withdrawals/other-collections.ts";
 import { reportOtherFiles } from "../../archive/withdrawals/other-files.ts";
@@ -107,6 +108,7 @@ export interface Engines extends FileEngines {
   readonly withdrawnPages: WithdrawnPages;
   readonly erasureStore: ErasureStore;
   readonly recordIds: RecordIds;
+  readonly conversions: HiddenConversions;
   readonly lacksFiles: LacksFiles;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;
@@ -344,7 +346,7 @@ function withdrawalService(
 }
 
 function pageWithdrawalService(
-  { index, integrity, collectionList, fullText, withdrawnPages: pages }: Engines,
+  { index, integrity, collectionList, conversions, fullText, withdrawnPages: pages }: Engines,
   others: OtherCollections,
   erasures: ErasureStore,
 ): PageWithdrawalService {
@@ -375,7 +377,7 @@ function pageWithdrawalService(
       return pages.hidden;
     },
     get digest() {
-      return pages.digest;
+      return pages.digest + conversions.digest;
     },
     preview: (collection, withdrawn, signal) => {
       const ranges = hiddenCaptures(withdrawn);

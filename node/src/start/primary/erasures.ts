@@ -3,14 +3,17 @@
  * because these must have a file's rewritten copy before the original is erased.
  */
 
+import type { PassParts } from "../../archive/erasure/erasure-pass.ts";
 import { Erasures } from "../../archive/erasure/erasures.ts";
-import type { StepParts } from "../../archive/erasure/file-steps.ts";
 import { CopyWaits } from "../../features/curate/takedowns/erasures/copy-waits.ts";
 import { unstoredFilesIn } from "../../features/curate/takedowns/erasures/unstored-files.ts";
 import { replicasOf } from "../primary-recovery.ts";
 import type { WithCopies } from "./copies.ts";
 
-export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["isNeededByCrawler"]): Erasures {
+export function createErasures(
+  node: WithCopies,
+  ofFeatures: Pick<PassParts, "isNeededByCrawler" | "removePictures">,
+): Erasures {
   const { services, changes, logger, buckets } = node;
   const { lacking, textAtReplicas } = new CopyWaits({
     services,
@@ -25,7 +28,12 @@ export function createErasures(node: WithCopies, isNeededByCrawler: StepParts["i
     isDivided: (collection) => node.records.own(collection)?.placement?.divided === true,
   });
   return new Erasures({
-    ...{ services, changes, logger, lacking, textAtReplicas, isNeededByCrawler },
+    ...ofFeatures,
+    services,
+    changes,
+    logger,
+    lacking,
+    textAtReplicas,
     intake: node.owned.intake,
     withdraw: node.sync.keeping.withdraw,
     isInObjectStore: buckets.isInObjectStore,

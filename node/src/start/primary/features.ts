@@ -102,6 +102,10 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
     thumbnails: createThumbnails(core, () => openOwnReplaySource(routes(), services)),
     watches: createWatches(core, notifications.channels),
   };
-  const erasures = createErasures(node, campaigns.isNeededByCrawler);
+  const erasures = createErasures(node, {
+    isNeededByCrawler: campaigns.isNeededByCrawler,
+    removePictures: (signal) =>
+      Promise.all([features.thumbnails.services.thumbnails.sweep(), checks.services.comparisons.sweep(signal)]),
+  });
   return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures };
 }

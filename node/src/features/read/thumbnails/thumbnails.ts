@@ -160,9 +160,13 @@ export class Thumbnails implements Component {
   readonly #stampOf = async (collection: string): Promise<string | undefined> =>
     (await restrictionsOf(this.#parts.services, collection, new Date(), this.#jobSignal()))?.stamp;
 
+  /** Deletes the thumbnails that were made under earlier restrictions. */
+  sweep(): Promise<void> {
+    return this.#store.sweep(this.#stampOf);
+  }
+
   readonly #sweep = (): void => {
-    this.#sweeping ??= this.#store
-      .sweep(this.#stampOf)
+    this.#sweeping ??= this.sweep()
       .catch((error: unknown) => {
         if (!this.#lifetime.signal.aborted) this.#parts.logger.warn({ err: error }, "could not remove old thumbnails");
       })
