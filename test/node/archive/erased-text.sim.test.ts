@@ -191,7 +191,7 @@ test.for(["file", "page"])(
 
     if (kind === "file") await archive.api.withdraw(erased.sha256).then(() => world.pass("65s"));
     else await untilErasure(archive, await erase(archive, url, { collection: "default" }), "complete");
-    expect(pictures()).toEqual([0, 1]);
+    expect(pictures()).toEqual([0, kind === "file" ? 1 : 0]);
     expect(filesWithWord([join(dataDir, "comparisons")], "ann")).toEqual([]);
   },
 );

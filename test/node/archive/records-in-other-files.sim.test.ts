@@ -354,6 +354,32 @@ test.for([
   expect(await shown()).toEqual([true, true, true]);
 });
 
+test("such a conversion is hidden when its upload is acknowledged", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await owner.api.upload(gzipEach([text("ann", SECRET, { "WARC-Refers-To-Target-URI": ANN })]), collection);
+  expect([await found(owner, SECRET), await inCalendar(owner, "ann")]).toEqual([false, false]);
+});
+
+test("a page stays while a conversion at its address is in doubt", async () => {
+  await using stack = new AsyncDisposableStack();
+  const owner = await start(stack, pages, gzipEach([conversion(BOB, "bob")]));
+  using _reads = slowReads(60_000);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect((await read(owner, `/town/2024id_/${BOB}`)).status).toBe(200);
+});
+
+test("an erased file without a hidden page casts no doubt after a rebuild", async () => {
+  await using stack = new AsyncDisposableStack();
+  const other = gzipEach([response(`${BOB}/cv`, "cv")]);
+  const owner = await start(stack, pages, meta, other);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  await owner.place.command("withdraw", sha256Of(other), "--erase", "--collection", collection);
+  await rebuild(owner);
+  await untilListed(owner, WITHOUT_ANN);
+});
+
 test("the texts of a WET file stay while the file of an excluded page is read", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

@@ -31,6 +31,7 @@ export async function openIngestingArchive(dataDir: string, limitsOf = parseLimi
       replaced: async () => {},
     },
     committed: () => {},
+    afterCommit: async () => {},
     beforeCommit: async () => {},
     onUnfinished: () => {},
     noteLonger: async () => {},

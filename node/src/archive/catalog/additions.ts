@@ -6,9 +6,8 @@
  */
 
 import type { DatabaseSync } from "node:sqlite";
-import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
+import { ATTACHMENTS, CONVERSIONS, UNREAD_FILES } from "./attachments.ts";
 import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
-import { CONVERSIONS } from "./conversions.ts";
 import { FILE_COPIES } from "./file-copies.ts";
 import { BY_SOURCE } from "./policy-copies.ts";
 import { RECORD_IDS, SETTLED } from "./record-ids.ts";

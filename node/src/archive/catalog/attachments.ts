@@ -14,10 +14,8 @@ import { isHostKey, mayBeAttached } from "../captures/record-address.ts";
 import { collectionOf, isIndexed } from "../history/listed-names.ts";
 import { storedName } from "../history/stored-names.ts";
 import { prepared } from "../storage/database.ts";
-import { type HiddenCaptures, type Hiding, hidingOf } from "../withdrawals/hidden-captures.ts";
+import { type HiddenCaptures, type Hiding, hidingOf, rangeOf } from "../withdrawals/hidden-captures.ts";
 import type { SeenCapture } from "./access.ts";
-import { type HiddenConversion, hiddenConversions } from "./conversions.ts";
-import { onlyKey } from "./key-ranges.ts";
 import { pagesOfOrphans } from "./orphans.ts";
 import { ADD_CAPTURES, IN_DOUBT, storeOrphans } from "./record-ids.ts";
 import { trackingPositions } from "./tracked-keys.ts";
@@ -37,6 +35,13 @@ export const ATTACHMENTS = `ALTER TABLE blobs ADD COLUMN attached INTEGER;
   CREATE INDEX attachments_by_key ON attachments (urlkey, timestamp)`;
 
 export const UNREAD_FILES = `CREATE INDEX blobs_unread ON blobs (collection, sequence) WHERE ${IS_UNREAD}`;
+
+/** The key begins with a host, unlike those of `file:///` and `urn:`, and is not the page's. */
+const IS_ELSEWHERE = "urlkey <> page_key AND instr(urlkey, ')/') = instr(urlkey, '/') - 1";
+export const CONVERSIONS = `CREATE INDEX attached_conversions ON attachments (collection, page_key) WHERE ${IS_ELSEWHERE}`;
+/** The rows of the conversions that have a web address of their own. */
+export const CONVERTED = `attachments INDEXED BY attached_conversions WHERE ${IS_ELSEWHERE}`;
+const ALL = "attachments INDEXED BY attachments_by_page WHERE true";
 
 export interface FileAttachments {
   readonly sequence: number;
@@ -134,18 +139,22 @@ export interface Attachment extends Pick<AttachedRecord, "offset" | "skip"> {
 }
 
 const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = :collection)";
-const OF_PAGES = `SELECT *, EXISTS (SELECT 1 FROM blobs WHERE sequence = blob) AS is_held
-  FROM attachments INDEXED BY attachments_by_page WHERE ${OF_COLLECTION} AND page_key >= :keyFrom AND page_key < :keyTo`;
+const ofPages = (rows: string): string => `SELECT *, EXISTS (SELECT 1 FROM blobs WHERE sequence = blob) AS is_held
+  FROM ${rows} AND ${OF_COLLECTION} AND page_key >= :keyFrom AND page_key < :keyTo`;
 
 /** The attached records of some pages, in the present and former files of a collection. */
-export function attachmentsOf(database: DatabaseSync, { collection, ranges }: AttachedInput): readonly Attachment[] {
+export function attachmentsOf(
+  database: DatabaseSync,
+  { collection, ranges }: AttachedInput,
+  rows = ALL,
+): readonly Attachment[] {
   const any = prepared(database, `SELECT 1 FROM attachments WHERE ${OF_COLLECTION} LIMIT 1`).get({ collection });
   if (any === undefined) return [];
   const hiding = hidingOf(ranges);
   const withTracking = Array.from(trackingPositions(ranges), (start) => ({ keyFrom: start, keyTo: `${start}\x7f` }));
   const found = new Map<string, Attachment>();
   for (const { keyFrom, keyTo } of [...ranges, ...withTracking]) {
-    for (const row of prepared(database, OF_PAGES).iterate({ collection, keyFrom, keyTo })) {
+    for (const row of prepared(database, ofPages(rows)).iterate({ collection, keyFrom, keyTo })) {
       const page = pageOf(row);
       if (!hiding.hides(page.urlkey, page.timestamp)) continue;
       const { blob, hash, offset, skip, urlkey, timestamp, is_held: isHeld } = row;
@@ -211,10 +220,9 @@ function attachedRanges(database: DatabaseSync, input: AttachedInput): readonly 
   };
   return captures.flatMap(({ urlkey, timestamp }) => {
     if (hiding.hides(urlkey, timestamp)) return [];
-    const range = { ...onlyKey(urlkey), timeFrom: timestamp, timeTo: timestamp };
-    if (isHostKey(urlkey)) return range;
+    if (isHostKey(urlkey)) return rangeOf({ urlkey, timestamp });
     const rows = prepared(database, AT_SECOND).all({ collection: input.collection, urlkey, time: Number(timestamp) });
-    return rows.every(isHidden) ? range : [];
+    return rows.every(isHidden) ? rangeOf({ urlkey, timestamp }) : [];
   });
 }
 
@@ -261,7 +269,6 @@ export interface AttachmentReads {
   readonly attachmentsOf: (input: AttachedInput) => readonly Attachment[];
   readonly attachmentsWithTrash: (input: AttachedInput) => readonly Attachment[];
   readonly attachedRanges: (input: AttachedInput) => readonly HiddenCaptures[];
-  readonly hiddenConversions: (input: AttachedInput) => readonly HiddenConversion[];
   readonly hasUntoldAttachments: (input: AttachedInput) => boolean;
   readonly filesWithAttached: (input: AttachedFilesInput) => readonly string[];
   readonly pagesOfCopies: (captures: readonly Copy[]) => readonly (readonly PageCapture[])[];
@@ -287,7 +294,6 @@ export function attachmentReads(database: DatabaseSync): AttachmentReads {
     attachmentsWithTrash: ({ collection, ranges }) =>
       Object.values(withTrash(collection)).flatMap((name) => attachmentsOf(database, { collection: name, ranges })),
     attachedRanges: (input) => attachedRanges(database, input),
-    hiddenConversions: (input) => hiddenConversions(database, input),
     hasUntoldAttachments: (input) => hasUntoldAttachments(database, input),
     filesWithAttached: (input) => filesWithAttached(database, input),
     pagesOfCopies: (captures) => captures.map((capture) => pagesOfCopy(database, capture)),

@@ -11,6 +11,7 @@ import type { CatalogBlob, DigestCounts } from "./blob-row.ts";
 import type { BlockReads } from "./blocks/block-reads.ts";
 import type { CandidateReads } from "./candidate-collections.ts";
 import type { AllTimesInput, CaptureTimesInput } from "./capture-times.ts";
+import type { ConversionReads } from "./conversions.ts";
 import type { FileCopyReads } from "./file-copies.ts";
 import type { FilesByTime, FilesInput } from "./files-by-time.ts";
 import type { FilesOnVolume, FilesOnVolumeInput } from "./files-on-volume.ts";
@@ -387,7 +388,8 @@ export type CatalogReads = JournalReads &
     readonly attachmentsOf: AttachmentReads["attachmentsOf"];
     readonly attachmentsWithTrash: AttachmentReads["attachmentsWithTrash"];
     readonly attachedRanges: AttachmentReads["attachedRanges"];
-    readonly hiddenConversions: AttachmentReads["hiddenConversions"];
+    readonly hasConversions: ConversionReads["hasConversions"];
+    readonly hiddenConversions: ConversionReads["hiddenConversions"];
     readonly hasUntoldAttachments: AttachmentReads["hasUntoldAttachments"];
     readonly filesWithAttached: AttachmentReads["filesWithAttached"];
     readonly pagesOfCopies: AttachmentReads["pagesOfCopies"];

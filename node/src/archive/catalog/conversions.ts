@@ -1,64 +1,48 @@
 /** Finds the conversions that have a web address of their own and belong to a hidden page, or may. Uses SQL on an open database. */
-import type { DatabaseSync, SQLOutputValue } from "node:sqlite";
+import type { DatabaseSync } from "node:sqlite";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import type { PageCapture } from "../captures/attached-records.ts";
 import { prepared } from "../storage/database.ts";
-import { type HiddenCaptures, hidingOf } from "../withdrawals/hidden-captures.ts";
-import { onlyKey } from "./key-ranges.ts";
+import { type AttachedInput, attachmentsOf, CONVERTED } from "./attachments.ts";
 import { hasOrphans, IN_DOUBT, IS_TEXT_FILE, isSettled } from "./record-ids.ts";
 
 export interface HiddenConversion {
-  readonly range: HiddenCaptures;
+  readonly capture: PageCapture;
   /** Absent: it is in doubt. */
   readonly page?: PageCapture;
 }
 
-/** The key begins with a host, unlike those of `file:///` and `urn:`, and is not the page's. */
-const IS_ELSEWHERE = "urlkey <> page_key AND instr(urlkey, ')/') = instr(urlkey, '/') - 1";
-export const CONVERSIONS = `CREATE INDEX attached_conversions ON attachments (collection) WHERE ${IS_ELSEWHERE}`;
+export interface ConversionReads {
+  /** False if `hiddenConversions` is empty, whatever is hidden. */
+  readonly hasConversions: (collection: string) => boolean;
+  readonly hiddenConversions: (input: AttachedInput) => readonly HiddenConversion[];
+}
 
-const ATTACHED = `SELECT urlkey, timestamp, page_key, page_time FROM attachments INDEXED BY attached_conversions
-  WHERE ${IS_ELSEWHERE} AND collection = (SELECT id FROM collections WHERE name = ?)`;
-/** Beyond this, one range covers them all. */
+const OF_COLLECTION = "collection = (SELECT id FROM collections WHERE name = ?)";
+/** Only files of extracted text have more. */
 const MAX_IN_DOUBT = 10_000;
-const DOUBTED = `FROM blobs b CROSS JOIN captures t ON t.id BETWEEN b.first_id AND b.last_id
-  WHERE b.collection = (SELECT id FROM collections WHERE name = :collection) AND b.attached > 0 AND NOT ${IS_TEXT_FILE}
-    AND EXISTS (SELECT 1 FROM orphans WHERE blob = b.sequence AND id IS NULL) AND t.type = 'conversion'
-    AND EXISTS (SELECT 1 FROM orphans o WHERE o.blob = t.blob AND o.offset = t.offset AND o.skip = t.skip AND ${IN_DOUBT})`;
+/** One that shares its address and second with another record is the text of that page, which must stay. */
+const DOUBTED = `SELECT urlkey, timestamp FROM (SELECT t.collection, t.urlkey, t.timestamp
+    FROM blobs b CROSS JOIN captures t ON t.id BETWEEN b.first_id AND b.last_id
+    WHERE b.${OF_COLLECTION} AND b.attached > 0 AND NOT ${IS_TEXT_FILE}
+      AND EXISTS (SELECT 1 FROM orphans WHERE blob = b.sequence AND id IS NULL) AND t.type = 'conversion'
+      AND EXISTS (SELECT 1 FROM orphans o WHERE o.blob = t.blob AND o.offset = t.offset AND o.skip = t.skip AND ${IN_DOUBT})
+    LIMIT ${MAX_IN_DOUBT}) d
+  WHERE NOT EXISTS (SELECT 1 FROM captures p INDEXED BY captures_by_key
+    WHERE (p.collection, p.urlkey, p.timestamp) = (d.collection, d.urlkey, d.timestamp) AND p.type <> 'conversion')`;
+const ANY_ATTACHED = `SELECT 1 FROM ${CONVERTED} AND ${OF_COLLECTION} LIMIT 1`;
 
-type Row = Record<string, SQLOutputValue>;
-
-const captureAt = (key: unknown, time: unknown): PageCapture => ({
-  urlkey: String(key),
-  timestamp: timestampText(Number(time)),
-});
-
-function rangeOf(first: Row, last = first): HiddenCaptures {
-  const [from, to] = [captureAt(first["urlkey"], first["timestamp"]), captureAt(last["urlkey"], last["timestamp"])];
-  return { keyFrom: from.urlkey, keyTo: onlyKey(to.urlkey).keyTo, timeFrom: from.timestamp, timeTo: to.timestamp };
-}
-
-function inDoubt(database: DatabaseSync, collection: string): readonly HiddenCaptures[] {
-  if (isSettled(database, collection) || !hasOrphans(database, collection)) return [];
-  const rows = prepared(database, `SELECT urlkey, timestamp ${DOUBTED} LIMIT ${MAX_IN_DOUBT + 1}`).all({ collection });
-  if (rows.length <= MAX_IN_DOUBT) return rows.map((row) => rangeOf(row));
-  const bound = (of: "min" | "max"): Row =>
-    prepared(database, `SELECT ${of}(urlkey) AS urlkey, ${of}(timestamp) AS timestamp ${DOUBTED}`).get({
-      collection,
-    }) ?? {};
-  return [rangeOf(bound("min"), bound("max"))];
-}
-
-export function hiddenConversions(
-  database: DatabaseSync,
-  { collection, ranges }: { readonly collection: string; readonly ranges: readonly HiddenCaptures[] },
-): readonly HiddenConversion[] {
-  const found: HiddenConversion[] = inDoubt(database, collection).map((range) => ({ range }));
-  const rows = prepared(database, ATTACHED).all(collection);
-  const hiding = rows.length === 0 ? undefined : hidingOf(ranges);
-  for (const row of rows) {
-    const page = captureAt(row["page_key"], row["page_time"]);
-    if (hiding?.hides(page.urlkey, page.timestamp)) found.push({ range: rangeOf(row), page });
-  }
-  return found;
+export function conversionReads(database: DatabaseSync): ConversionReads {
+  const mayDoubt = (collection: string): boolean =>
+    !isSettled(database, collection) && hasOrphans(database, collection);
+  return {
+    hasConversions: (collection) =>
+      mayDoubt(collection) || prepared(database, ANY_ATTACHED).get(collection) !== undefined,
+    hiddenConversions: (input) => [
+      ...(mayDoubt(input.collection) ? prepared(database, DOUBTED).all(input.collection) : []).map((row) => ({
+        capture: { urlkey: String(row["urlkey"]), timestamp: timestampText(Number(row["timestamp"])) },
+      })),
+      ...attachmentsOf(database, input, CONVERTED).flatMap(({ capture, page }) => (capture ? { capture, page } : [])),
+    ],
+  };
 }

@@ -22,6 +22,7 @@ import type {
 } from "./calls.ts";
 import { candidateReads } from "./candidate-collections.ts";
 import { allTimes, captureTimes } from "./capture-times.ts";
+import { conversionReads } from "./conversions.ts";
 import { editOf, editsOf } from "./edits.ts";
 import { catalogEpoch } from "./epoch.ts";
 import { fileCopyReads, isUnrepeated } from "./file-copies.ts";
@@ -484,6 +485,7 @@ export function catalogQueries(
     ...fileCopyReads(database),
     ...policyCopyReads(database),
     ...attachmentReads(database),
+    ...conversionReads(database),
     ...recordIdReads(database),
     filesEverWith: (input) => filesEverWith(database, input),
     storedVariants: (input) => storedVariants(database, input),

@@ -11,8 +11,8 @@ export interface TextWaitsParts {
   readonly services: TextServices;
   /** The text of the files that were withdrawn up to this sequence has left the object store. */
   readonly snapshotsCleanUpTo: () => number;
-  /** Deletes the thumbnails and screenshots that were made from withdrawn files. */
-  readonly removePictures: (signal: AbortSignal) => Promise<unknown>;
+  /** Deletes the thumbnails and screenshots that may show the page. */
+  readonly removePictures: (collection: string, signal: AbortSignal) => Promise<unknown>;
   /** Asks the read replicas to remove the text of the files that this much of the journal withdraws. @returns what is left */
   readonly textAtReplicas: (journalBytes: number, signal: AbortSignal) => Promise<readonly ErasureObstacle[]>;
 }
@@ -48,7 +48,7 @@ export class TextWaits {
     this.#awaited.set(key, awaited);
     if (!(await removeText(services, { awaited: awaited.sequence, cleanUpTo: snapshotsCleanUpTo() }, signal)))
       return [{ kind: "text" }];
-    await removePictures(signal);
+    await removePictures(erasure.collection, signal);
     const left = await textAtReplicas(awaited.journalBytes, signal);
     if (left.length === 0) this.#awaited.delete(key);
     return left;

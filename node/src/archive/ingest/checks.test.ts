@@ -28,6 +28,7 @@ function archive(outcome: object, beforeCommit = async (_collection: string): Pr
     integrity: { damaged: new Set(), replaced: async () => {} },
     spoolFolder: "none",
     beforeCommit,
+    afterCommit: async () => {},
     committed: () => {},
     monotonicMs: () => 0,
     now: () => new Date(0),

@@ -74,6 +74,8 @@ export interface IngestDeps extends WithdrawalDeps, Pick<OutgrownDeps, "noteLong
   readonly integrity: Pick<FileIntegrity, "damaged" | "replaced">;
   /** Folder for spools, on the same volume. */
   readonly spoolFolder: string;
+  /** Awaited before a new file is acknowledged. */
+  readonly afterCommit: (collection: string) => Promise<void>;
   /** Awaited before a new entry is written to the journal. If it fails, the file is not added. */
   readonly beforeCommit: (collection: string, arriving?: Commit["entry"]) => Promise<void>;
   readonly listingHooks: Pick<ListingHooks, "announce">;
@@ -533,6 +535,7 @@ async function store(
     const { sequence } = await deps.index.commit(commit);
     deps.metrics.stored(commit);
     deps.committed(sequence);
+    await deps.afterCommit(collection);
     const { records, damaged, digests } = reading;
     return { hash, size, records, captures, damaged, digests, created: !isReadAgain };
   });

@@ -39,6 +39,7 @@ export interface TakeSmallDeps {
   readonly integrity: Pick<FileIntegrity, "damaged">;
   readonly listingHooks: Pick<ListingHooks, "announce">;
   readonly beforeCommit: (collection: string) => Promise<void>;
+  readonly afterCommit: (collection: string) => Promise<void>;
   /** Called after each commit. */
   readonly committed: (sequence: number) => void;
   readonly metrics: IngestMetrics;
@@ -80,6 +81,7 @@ export async function ingestSmallFiles(
   await announce(deps, ready);
   await deps.beforeCommit(request.collection);
   await store(deps, ready, outcomes);
+  await deps.afterCommit(request.collection);
   return outcomes;
 }
 

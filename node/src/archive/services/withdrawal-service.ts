@@ -10,6 +10,7 @@ import type { Decision } from "../history/file-history.ts";
 import type { FileCopy } from "../ingest/new-file.ts";
 import type { FileReasons } from "../withdrawals/file-reasons.ts";
 import type { HiddenCaptures } from "../withdrawals/hidden-captures.ts";
+import type { HiddenConversions } from "../withdrawals/hidden-conversions.ts";
 import type { Gain, Loss } from "../withdrawals/hidden-preview.ts";
 import type { FileName } from "../withdrawals/known-versions.ts";
 import type { Candidate, OtherCollections } from "../withdrawals/other-collections.ts";
@@ -43,6 +44,8 @@ export interface PageWithdrawalService
     WithdrawnPages,
     "of" | "hiddenIn" | "withdraw" | "carry" | "restore" | "hidden" | "digest" | "noticeFor"
   > {
+  /** `hiddenIn` for those who know only the key and time of a capture. */
+  hiddenWithConversions: HiddenConversions["hiddenIn"];
   /** The currently visible captures that a withdrawal would hide. */
   preview(collection: string, withdrawn: AddressInTime, signal: AbortSignal): Promise<HiddenPreview>;
   /** The captures of this archive that a withdrawal covers, even if other withdrawals hide them too. */

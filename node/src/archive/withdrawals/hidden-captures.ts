@@ -9,10 +9,11 @@ import {
   lastMoment,
   withdrawnSite,
 } from "../../model/takedowns/address-in-time.ts";
+import type { PageCapture } from "../captures/attached-records.ts";
 import { surt } from "../captures/surt.ts";
 import { withPlainKey } from "../captures/tracking-parameters.ts";
 import { excludedPrefixes } from "../catalog/exclusion.ts";
-import { commonLength, type KeyRange, KeyRanges, keysBeginning, keysOfPage } from "../catalog/key-ranges.ts";
+import { commonLength, type KeyRange, KeyRanges, keysBeginning, keysOfPage, onlyKey } from "../catalog/key-ranges.ts";
 
 /** Captures in a range of keys and times. */
 export interface HiddenCaptures {
@@ -65,6 +66,12 @@ function keysOfSite(key: string): readonly KeyRange[] {
   // The further keys of a page have a query, and would be counted twice.
   return [...keysOfPage(key).slice(0, 1), ...separators.map((separator) => keysBeginning(key + separator))];
 }
+
+export const rangeOf = ({ urlkey, timestamp }: PageCapture): HiddenCaptures => ({
+  ...onlyKey(urlkey),
+  timeFrom: timestamp,
+  timeTo: timestamp,
+});
 
 export function hidingOf(ranges: readonly HiddenCaptures[]): Hiding {
   const containing = rangeFinder(ranges);

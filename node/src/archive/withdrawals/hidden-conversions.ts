@@ -8,7 +8,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { scopeOf } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { HiddenConversion } from "../catalog/conversions.ts";
-import { type HiddenCaptures, type Hiding, hidingOf } from "./hidden-captures.ts";
+import { type HiddenCaptures, type Hiding, hidingOf, rangeOf } from "./hidden-captures.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface ConversionParts {
@@ -53,22 +53,28 @@ export class HiddenConversions {
     const hidden = found.conversions.filter(
       ({ page }) => page === undefined || hidings.some((hiding) => hiding.hides(page.urlkey, page.timestamp)),
     );
-    found.made = { from, hiding: hidingOf([...(withdrawn?.ranges() ?? []), ...hidden.map(({ range }) => range)]) };
+    found.made = {
+      from,
+      hiding: hidingOf([...(withdrawn?.ranges() ?? []), ...hidden.map(({ capture }) => rangeOf(capture))]),
+    };
     return found.made.hiding;
   }
 
   /** Call it when more may be hidden. Calls take turns, so that no earlier result replaces a later one. */
-  refresh(collection: string, signal: AbortSignal): Promise<void> {
+  refresh(collection: string, signal?: AbortSignal): Promise<void> {
     const read = () => this.#read(collection, signal);
     const refresh = (this.#refreshes.get(collection) ?? Promise.resolve()).then(read, read);
     this.#refreshes.set(collection, refresh);
     return refresh;
   }
 
-  async #read(collection: string, signal: AbortSignal): Promise<void> {
-    const ranges = this.#hidingsOf(collection).flatMap((hiding) => hiding.ranges());
+  async #read(collection: string, signal?: AbortSignal): Promise<void> {
+    const { index } = this.#parts;
+    const hidings = this.#hidingsOf(collection);
     const conversions =
-      ranges.length === 0 ? [] : await this.#parts.index.read("hiddenConversions", { collection, ranges }, signal);
+      hidings.length > 0 && (await index.read("hasConversions", collection, signal))
+        ? await index.read("hiddenConversions", { collection, ranges: hidings.flatMap((one) => one.ranges()) }, signal)
+        : [];
     const digest = conversions.length === 0 ? undefined : hash("sha256", JSON.stringify(conversions));
     if (digest === this.#found.get(collection)?.digest) return;
     if (digest === undefined) this.#found.delete(collection);

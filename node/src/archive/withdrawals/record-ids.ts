@@ -170,23 +170,21 @@ export class RecordIds extends BackgroundTask {
     const turn = Symbol();
     this.#lastTurns.set(collection, turn);
     const ranges = hidings.flatMap((hiding) => hiding.ranges());
-    const hashes = [
-      ...(await index.read("filesEverWith", { collection, ranges }, signal)),
-      ...(await index.read("forgottenFiles", collection, signal)),
-    ];
+    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
     const files = await index.read("unidentified", { collection, hashes }, signal);
     const unread = new Map(files.flatMap(({ hash, size }) => (size === undefined ? [] : [[hash, size]])));
-    const isWhole = !(await this.#lacksIds(collection, files));
+    const isWhole = hidings.length === 0 || !(await this.#lacksIds(collection, files, signal));
     if (unread.size > 0 || !isWhole) await this.#settle(collection, false, signal);
     return { turn, unread, isWhole };
   }
 
   /** Whether a file that may have a hidden page has gone before its ids were read, or has never reached a mirror. */
-  async #lacksIds(collection: string, files: readonly UnidentifiedFile[]): Promise<boolean> {
-    const { collections, edits, lacksFiles } = this.#parts;
+  async #lacksIds(collection: string, files: readonly UnidentifiedFile[], signal: AbortSignal): Promise<boolean> {
+    const { collections, edits, index, lacksFiles } = this.#parts;
     for (const { hash, size } of files)
       if (size === undefined && !(await edits.get(ERASED_IDS, editKey({ collection, hash }, 0)))) return true;
-    return collections().some(({ name, mirror }) => name === collection && mirror) && lacksFiles(collection);
+    if (!collections().some(({ name, mirror }) => name === collection && mirror)) return false;
+    return (await lacksFiles(collection)) || (await index.read("forgottenFiles", collection, signal)).length > 0;
   }
 
   async #settle(collection: string, settled: boolean, signal: AbortSignal): Promise<void> {

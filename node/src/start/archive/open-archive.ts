@@ -212,6 +212,8 @@ export function openArchive(parts: ArchiveParts): Archive {
         await collectionHistory.beforeFile(collection);
         if (arriving !== undefined) await carryWithdrawals({ index, withdrawnPages, erasureStore }, arriving);
       },
+      // `RecordIds` repeats a failed refresh.
+      afterCommit: (collection): Promise<void> => conversions.refresh(collection).catch(() => undefined),
       onUnfinished: (): void => unfinished.wake(),
       noteLonger: ({ collection, hash }, longer): Promise<void> =>
         noteVersions(edits, collection, new Map([[hash, longer]])),
@@ -488,7 +490,7 @@ function createIngest(
   }: Pick<Engines, "blobs" | "room" | "index" | "integrity" | "fullText" | "fileEvents" | "withdrawalCounts"> & {
     readonly parser: ArchiveParser;
   },
-  hooks: Pick<IngestDeps, "beforeCommit" | "onUnfinished" | "noteLonger">,
+  hooks: Pick<IngestDeps, "beforeCommit" | "afterCommit" | "onUnfinished" | "noteLonger">,
 ): IngestService {
   return createIngestService({
     blobs,

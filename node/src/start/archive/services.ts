@@ -226,7 +226,8 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     memberState: trackMemberState({
       catalog: index,
       nextChange: () => engines.fileEvents.next,
-      rules: () => `${packageJson.version} ${engines.collectionList.digest} ${engines.withdrawnPages.digest}`,
+      rules: () =>
+        `${packageJson.version} ${engines.collectionList.digest} ${engines.withdrawnPages.digest}${engines.conversions.digest}`,
       text: fullText,
       monotonicMs: () => performance.now(),
     }),
@@ -366,6 +367,7 @@ function pageWithdrawalService(
   return {
     of: (collection) => pages.of(collection),
     hiddenIn: (collection) => pages.hiddenIn(collection),
+    hiddenWithConversions: (collection) => conversions.hiddenIn(collection),
     withdraw: (...withdrawn) => pages.withdraw(...withdrawn),
     carry: (...withdrawn) => pages.carry(...withdrawn),
     restore: async (collection, id, author) => {

@@ -104,8 +104,11 @@ export function addFeatures(node: WithCopies, routes: () => Omit<PublicAppOption
   };
   const erasures = createErasures(node, {
     isNeededByCrawler: campaigns.isNeededByCrawler,
-    removePictures: (signal) =>
-      Promise.all([features.thumbnails.services.thumbnails.sweep(), checks.services.comparisons.sweep(signal)]),
+    removePictures: (collection, signal) =>
+      Promise.all([
+        features.thumbnails.services.thumbnails.sweep(),
+        checks.services.comparisons.removePictures(collection, signal),
+      ]),
   });
   return { ...node, admitted, browsers, sharing, crawls, features, problems, copies, erasures };
 }

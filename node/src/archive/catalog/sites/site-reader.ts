@@ -26,7 +26,7 @@ export interface SiteReaderDeps {
   /** The file of the catalog. */
   readonly database: string;
   readonly collections: () => Promise<readonly CollectionConfig[]>;
-  readonly withdrawnPages: Pick<PageWithdrawalService, "hidden" | "hiddenIn">;
+  readonly withdrawnPages: Pick<PageWithdrawalService, "hidden" | "hiddenWithConversions">;
 }
 
 const THREAD = { name: "site summaries", threads: 1, queue: 16, idleMs: 30_000 };
@@ -51,7 +51,7 @@ export class SiteReader {
     // An index preserves nothing, so it does not make a site archived.
     const collections = (await this.#deps.collections())
       .filter(({ name, mirror }) => names.includes(name) && mirror?.isIndexOnly !== true)
-      .map((config) => ({ config, withdrawn: this.#deps.withdrawnPages.hiddenIn(config.name)?.ranges() }));
+      .map((config) => ({ config, withdrawn: this.#deps.withdrawnPages.hiddenWithConversions(config.name)?.ranges() }));
     return this.#thread.run("summaries", { ...request, collections }, { signal, limitMs: LIMIT_MS });
   }
 

@@ -105,6 +105,11 @@ export class ComparisonStore {
     if (keys.length > 0) await this.#rewrite(entries);
   }
 
+  async removePreviews(collection: string): Promise<void> {
+    for (const [key, result] of await this.#entries())
+      if (result.collection === collection) await rm(this.#file(key, "jpg"), { force: true });
+  }
+
   /** Saves the pages that were still queued when the node stopped. */
   async keepWaiting(pages: readonly WaitingPage[]): Promise<void> {
     await mkdir(this.#folder, { recursive: true });

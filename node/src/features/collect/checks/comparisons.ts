@@ -137,7 +137,7 @@ export class Comparisons implements Component {
   readonly #swept = new Map<string, string>();
   readonly #sweeps = new Scheduler({
     schedule: {},
-    run: (signal) => this.sweep(signal).then(() => SWEEP_MS),
+    run: (signal) => this.#sweep(signal).then(() => SWEEP_MS),
     onError: (err) => {
       this.#parts.logger.warn({ err }, "could not remove the comparisons of withdrawn pages");
       return SWEEP_MS;
@@ -210,8 +210,14 @@ export class Comparisons implements Component {
     return pages.filter(({ page }) => held.has(page));
   }
 
+  /** For the erasure of a page, which any other may have shown as an image or in a frame. */
+  async removePictures(collection: string, signal: AbortSignal): Promise<void> {
+    await this.#sweep(signal);
+    if (this.#store.exists) await this.#store.removePreviews(collection);
+  }
+
   /** A result has a screenshot of its page, which must not outlast the page's file. */
-  async sweep(signal: AbortSignal): Promise<void> {
+  async #sweep(signal: AbortSignal): Promise<void> {
     if (!this.#store.exists) return;
     const { collectionList, withdrawals } = this.#parts.services;
     for (const [collection, results] of Map.groupBy(await this.#store.all(), (page) => page.collection)) {

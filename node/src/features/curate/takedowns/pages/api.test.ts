@@ -54,6 +54,7 @@ test("only an administrator of the whole archive asks its peers to withdraw a pa
       mayHavePages: unasked,
       mayHaveCaptures: unasked,
       attachedRanges: unasked,
+      hiddenWithConversions: () => undefined,
       withHiddenAttachments: unasked,
       withHiddenCaptures: unasked,
     }),
