@@ -63,10 +63,13 @@ async function saysNoindex({ origin }: RunningApplication, path: string): Promis
 }
 
 describe.concurrent("a crawl gets all pages and feeds, and ends by itself", { timeout: CRAWL_MS + 120_000 }, () => {
-  test.for(["mediawiki", "wordpress", "dokuwiki", "forum"] as const)("of %s", async (name, context) => {
-    await using application = await startApplication(name);
-    await expectWholeCrawl(application, context);
-  });
+  test.for(["mediawiki", "wordpress", "dokuwiki", "forum", "trac", "roundup"] as const)(
+    "of %s",
+    async (name, context) => {
+      await using application = await startApplication(name);
+      await expectWholeCrawl(application, context);
+    },
+  );
 
   test("of a blog that is noindex throughout", async (context) => {
     await using blog = await startApplication("wordpress-noindex");

@@ -29,7 +29,11 @@ const PACKAGES = [
 /** These are unpacked even if the machine has them, so that their files are always in one place. */
 const ALWAYS_UNPACKED = /^(php|libphp|libjs|mariadb|mediawiki|wordpress|dokuwiki)/;
 const FORUM_PINS = ["django-machina==1.3.1", "Django==6.1.4", "django-haystack==3.4.0", "django-mptt==0.25.0"];
+/** Trac needs `pkg_resources`, which later versions of setuptools lack. */
+const TRAC_PINS = ["Trac==1.6", "setuptools==79.0.1"];
 
+export const roundupEnv = (): Promise<PythonEnv> => pythonEnv(["roundup==2.6.0"]);
+export const tracEnv = (): Promise<PythonEnv> => pythonEnv(TRAC_PINS);
 export const forumEnv = (): Promise<PythonEnv> => pythonEnv(FORUM_PINS);
 
 /** @returns the folder that stands for `/` in the paths of the packages */
@@ -77,4 +81,4 @@ async function keepLinksInside(root: string): Promise<void> {
   }
 }
 
-if (import.meta.main) await Promise.all([unpackedPackages(), forumEnv()]);
+if (import.meta.main) await Promise.all([unpackedPackages(), forumEnv(), tracEnv(), roundupEnv()]);

@@ -14,6 +14,8 @@ import type { Application, Contents } from "./application.ts";
 import { dokuWiki } from "./dokuwiki.ts";
 import { forum } from "./forum.ts";
 import { mediaWiki } from "./mediawiki.ts";
+import { roundup } from "./roundup.ts";
+import { trac } from "./trac.ts";
 import { listsWordPress, noindexWordPress, wordPress } from "./wordpress.ts";
 
 const APPLICATIONS = {
@@ -23,6 +25,8 @@ const APPLICATIONS = {
   "wordpress-lists": listsWordPress,
   dokuwiki: dokuWiki,
   forum,
+  trac,
+  roundup,
 };
 export type ApplicationName = keyof typeof APPLICATIONS;
 

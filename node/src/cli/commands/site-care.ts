@@ -35,7 +35,7 @@ export const SITE_CARE_COMMANDS: Commands = {
       const lines = times.flatMap(([name, ms]) => (ms === undefined ? [] : `${name}: ${wholeSeconds(new Date(ms))}`));
       const traps = (status.lastRun?.traps ?? []).map(
         ({ form, fetched, skipped }) =>
-          `${fetched} × noindex page, copy or login form fetched: ${form} (${skipped} links not followed)`,
+          `${fetched} × page with nothing new, noindex or a login form fetched: ${form} (${skipped} links not followed)`,
       );
       const chosen = `${shellWord(address)}${collection === "default" ? "" : ` --collection ${collection}`}`;
       const step = traps.length > 0 && `to fetch the skipped links: archive-node site crawl ${chosen} --with-traps`;

@@ -35,6 +35,7 @@ export class Findings {
     this.#database.exec("DELETE FROM problems; DELETE FROM traps; DELETE FROM likenesses; DELETE FROM series");
     this.omissions.clear();
     this.steps.clear();
+    this.groups.clear();
   }
 
   countProblems(kind: ProblemKind, count: number): void {

@@ -53,7 +53,7 @@ async function setUp(site: (url: string) => Answer, prepare?: (file: string) => 
             ...listed.map((link) => ({ ...seedTarget(link), depth: depth + 1, isListed: true })),
           ],
           ...more,
-          marks: marksOf({ url, headers: Object.entries(headers) }, () => true, markup),
+          marks: marksOf({ url, headers: Object.entries(headers) }, markup),
         });
         requests += 1;
         if (requests === most) break;
@@ -73,7 +73,7 @@ test.each([
   ["documents with noindex", { ...PDF, ...NOINDEX }, 80],
   ["documents that name a page as canonical", { ...PDF, link: "</about>; rel=canonical" }, 80],
   ["pages that name the start page as canonical", { link: `<${START}>; rel=canonical` }, 80],
-  ["pages that name another page as canonical", { link: "</about>; rel=canonical" }, 56],
+  ["pages that name another page as canonical", { link: "</about>; rel=canonical" }, 80],
   ["sources of pages with noindex", { "content-type": "text/plain", ...NOINDEX }, 55],
 ])("of 80 %s, enough are fetched", async (_name, headers, fetched) => {
   await using place = await setUp((url) => (url === START ? { links: urls("item-#", 80) } : { headers }));
@@ -137,19 +137,6 @@ test("a script is tried although other scripts have made its parameters junk", a
   );
   place.crawl();
   expect(place.asked).toEqual(expect.arrayContaining(topics));
-});
-
-test.each([
-  ["are the only copies of pages that the crawl does not get", false, 80],
-  ["are copies of captured pages", true, 55],
-])("of 80 pages that each name their own canonical address and %s, enough are fetched", async (_name, has, fetched) => {
-  const links = [...(has ? urls("/articles/#", 80) : []), ...urls("/item?id=#", 80)];
-  await using place = await setUp((url) => {
-    const id = new URL(url).searchParams.get("id");
-    return url === START ? { links } : id === null ? {} : { headers: { link: `</articles/${id}>; rel=canonical` } };
-  });
-  place.crawl();
-  expect(place.asked.filter((url) => url.includes("/item")).length).toBe(fetched);
 });
 
 test("a frame is fetched although a link to it belongs to a trap", async () => {

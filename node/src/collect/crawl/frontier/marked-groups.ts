@@ -1,20 +1,22 @@
 /**
- * Ranks links by the marks of their pages, and stops at groups of addresses that yield only junk: pages that are marked
- * `noindex`, name another page as canonical, are copies, or are login forms. A group is a form of addresses. Lists are often
- * junk themselves, so a group starts anew whenever one of its pages turns out to have led to new content.
+ * Ranks links by the marks of their pages, and stops at groups of addresses that yield only junk: pages that have nothing new, are
+ * marked `noindex`, or are login forms. A group is a form of addresses, or a kind of views. Lists are often junk themselves, so a
+ * group starts anew whenever one of its pages turns out to have led to new content.
  */
 import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { PageMarks } from "../links/page-marks.ts";
-import { formsOf } from "../report/address-forms.ts";
+import { formsOf, isFormat, isOwnAddress, VIEW, viewOf } from "../report/address-forms.ts";
 import type { TrapKind } from "../report/crawl-report.ts";
 import { isLoginUrl } from "../report/page-problems.ts";
-import { IS_START } from "./queue-order.ts";
+import { SeenPassages } from "./seen-passages.ts";
 import { HINTS, isStartPage, type QueuedTarget, type Settled, type Target } from "./targets.ts";
 
 /** Junk in a row that makes a trap. Each page with content in the group allows as many more. */
 const LONGEST_RUN = 50;
+/** The same for views, once their host has had `LONGEST_RUN` that were junk. A tool has dozens of such groups. */
+const LONGEST_RUN_OF_VIEWS = 5;
 /** Beyond this, pages with content are not counted, which saves a write for each. */
 const MAX_COUNTED = 200;
 /** How often each trait is tried among combinations that are a trap. */
@@ -33,7 +35,7 @@ interface TrapRecords {
   takeBackSkipped(kind: TrapKind, place: string): void;
 }
 
-type Verdict = ReturnType<typeof verdictOf> | "only-copy";
+type Verdict = ReturnType<typeof verdictOf>;
 
 interface Group {
   readonly run: number;
@@ -43,20 +45,28 @@ interface Group {
 }
 
 const UNKNOWN: Group = { run: 0, content: 0, has_led: 0, is_released: 0 };
-const isTrap = ({ run, content }: Group): boolean => run >= LONGEST_RUN * (1 + content);
-const isMarked = ({ isNoindex, original }: PageMarks): boolean => isNoindex || original !== undefined;
+const isTrap = ({ run, content }: Group, longest = LONGEST_RUN): boolean => run >= longest * (1 + content);
+/** Counts the junk among all views of a host. */
+const allViewsOf = (url: string): string => `views ${new URL(url).host}`;
+const isMarked = ({ isNoindex, canonical }: PageMarks): boolean => isNoindex || canonical === "another";
 /** Marked files are included, since many sites keep all their documents out of search engines. */
 const isData = (marks: PageMarks): boolean => marks.kind === "data" || (marks.kind === "file" && isMarked(marks));
 
 export class MarkedGroups {
   readonly #database: DatabaseSync;
   readonly #findings: TrapRecords;
+  readonly #passages: SeenPassages;
   readonly #returnedHosts = new Set<string>();
   #skips = true;
 
   constructor(database: DatabaseSync, findings: TrapRecords) {
     this.#database = database;
     this.#findings = findings;
+    this.#passages = new SeenPassages(database);
+  }
+
+  clear(): void {
+    this.#passages.clear();
   }
 
   /** The caller provides the transaction. @returns the result with a hint for each link to a page */
@@ -64,8 +74,9 @@ export class MarkedGroups {
     const { target, redirect } = settled;
     if (redirect?.target !== undefined) return this.#recordRedirect(settled, redirect.target);
     if (settled.marks === undefined || target.level > 0 || target.origin === "linked") return settled;
-    const marks = this.#heeded(settled, this.#withoutFaultyCanonical(target, settled.marks));
-    const verdict = isStartPage(target) ? undefined : this.#judge(settled, marks, isCopy);
+    const marks = this.#heeded(settled, settled.marks);
+    const isNew = this.#isNew(settled, marks, isCopy);
+    const verdict = isStartPage(target) ? undefined : this.#judge(settled, marks, isNew);
     this.#count(target, verdict);
     const isMarkedPage = marks.kind === "page" && isMarked(marks);
     const via = verdict === "junk" ? target.id : undefined;
@@ -104,7 +115,7 @@ export class MarkedGroups {
     }
     const row = this.#sql("UPDATE url_groups SET met = met + 1 WHERE form = ? RETURNING met").get(place);
     // Samples become rarer, or their own links would keep the crawl going.
-    if (Number.isInteger(Math.log2(Number(row?.["met"])))) {
+    if (Math.log2(Number(row?.["met"])) % (place.includes(VIEW) ? 2 : 1) === 0) {
       // It may return to the queue without a request, as at a pause.
       this.#sql(`UPDATE urls SET listed = ${SPARED_BY.groups} WHERE id = ?`).run(id);
       return undefined;
@@ -185,27 +196,14 @@ export class MarkedGroups {
     return links.map((link) => (spared.includes(link) ? { ...link, isListed: true } : link));
   }
 
-  /** Faulty templates name the start page everywhere. */
-  #withoutFaultyCanonical({ url }: Target, marks: PageMarks): PageMarks {
-    const { original } = marks;
-    if (original === undefined || new URL(original).pathname === new URL(url).pathname) return marks;
-    const isOfStart = this.#sql(`SELECT 1 FROM urls WHERE key = ? AND ${IS_START}`).get(original) !== undefined;
-    return isOfStart ? { ...marks, original: undefined } : marks;
-  }
-
-  #judge(settled: Settled, marks: PageMarks, isCopy: boolean): Verdict {
-    const own = verdictOf(settled, marks, isCopy);
-    if (own === "junk" && !isCopy && this.#isOnlyCopy(settled, marks)) return "only-copy";
+  #judge(settled: Settled, marks: PageMarks, isNew: boolean): Verdict {
+    const own = verdictOf(settled, marks, isNew);
     return own === "data" && this.#belongsToJunk(settled.target.id) ? "junk" : own;
   }
 
-  /** Whether a page is the first to name a canonical page that the crawl lacks, and may never get. */
-  #isOnlyCopy({ problem }: Settled, { original, isNoindex }: PageMarks): boolean {
-    if (original === undefined || isNoindex || problem !== undefined) return false;
-    const key = withoutSession(original);
-    const captured = "SELECT 1 FROM urls WHERE key = ? AND state = 'fetched' AND status = 200 AND sent IS NULL";
-    if (this.#sql(captured).get(key) !== undefined) return false;
-    return this.#sql("INSERT OR IGNORE INTO url_groups (form) VALUES (?)").run(`canonical ${key}`).changes > 0;
+  /** A copy that names itself as canonical may be the shell of a page that scripts fill. */
+  #isNew({ target, contents = {} }: Settled, marks: PageMarks, isCopy: boolean): boolean {
+    return isCopy ? marks.canonical === "itself" : this.#passages.isNew(target.url, contents, marks);
   }
 
   /** The marks of a whole page say nothing on a site that has them everywhere. */
@@ -228,6 +226,9 @@ export class MarkedGroups {
     if (hint === HINTS.download) return undefined;
     if (isTrap(own)) return { form, place: form };
     if (ending !== undefined && isTrap(this.#group(ending))) return { form: ending, place: ending };
+    const view = this.#viewOf(id, url);
+    if (view !== undefined && isTrap(this.#group(view), LONGEST_RUN_OF_VIEWS) && isTrap(this.#group(allViewsOf(url))))
+      return { form: view, place: view };
     if (combinations === undefined || own.content + own.has_led + own.is_released > 0) return undefined;
     if (hint !== HINTS.nofollow || !isTrap(this.#group(combinations))) return undefined;
     const isNear = this.#junkBefore(id, MAX_TRIED_STEPS + 1).length <= MAX_TRIED_STEPS;
@@ -238,7 +239,7 @@ export class MarkedGroups {
   #count(target: QueuedTarget, verdict: Verdict): void {
     if (verdict === "junk") this.#countJunk(target);
     if (verdict === "content" || verdict === "data") this.#countContent(target);
-    if (verdict === "content" || verdict === "only-copy") this.#credit(target);
+    if (verdict === "content") this.#credit(target);
   }
 
   /** A page that is fetched again counts once. */
@@ -249,16 +250,23 @@ export class MarkedGroups {
     const count = this.#sql(
       "INSERT INTO url_groups (form, run, junk) VALUES (?, 1, 1) ON CONFLICT DO UPDATE SET run = run + 1, junk = junk + 1",
     );
-    for (const group of [form, ending, ...(isCombination ? [combinations, ...traits] : [])]) {
+    const view = this.#viewOf(id, url);
+    for (const group of [
+      form,
+      ending,
+      view,
+      view && allViewsOf(url),
+      ...(isCombination ? [combinations, ...traits] : []),
+    ]) {
       if (group !== undefined) count.run(group);
     }
   }
 
-  #countContent({ url }: Target): void {
+  #countContent({ id, url }: QueuedTarget): void {
     const { form, ending } = formsOf(url);
     // Most endings are titles, which need no row.
     const groups = ending === undefined || this.#group(ending) === UNKNOWN ? [form] : [form, ending];
-    for (const group of groups) {
+    for (const group of [...groups, this.#viewOf(id, url) ?? []].flat()) {
       const { changes } = this.#sql(
         `INSERT INTO url_groups (form, content) VALUES (?, 1)
          ON CONFLICT DO UPDATE SET content = min(content + 1, ${MAX_COUNTED}), run = 0, met = 0
@@ -276,7 +284,7 @@ export class MarkedGroups {
       if (url === undefined) return;
       this.#restartCombinations(via, String(url));
       const { form, ending } = formsOf(String(url));
-      for (const group of ending === undefined ? [form] : [form, ending]) {
+      for (const group of [form, ending ?? [], this.#viewOf(via, String(url)) ?? []].flat()) {
         this.#sql("UPDATE url_groups SET run = 0, met = 0, has_led = 1 WHERE form = ?").run(group);
         this.#requeue("form = ?", group);
       }
@@ -300,6 +308,19 @@ export class MarkedGroups {
   #belongsToJunk(id: number): boolean {
     const { hint, via } = this.#linkTo(id);
     return hint === HINTS.nofollow && via !== undefined;
+  }
+
+  /** The views of all pages with nothing new share a group, because each order of a table has all its formats again. */
+  #viewOf(id: number, url: string): string | undefined {
+    if (!url.includes("?") || isOwnAddress(url)) return undefined;
+    const query = "SELECT json ->> 'referrer' AS page FROM urls JOIN sources ON sources.id = source WHERE urls.id = ?";
+    const view = viewOf(url, String(this.#sql(query).get(id)?.["page"]));
+    if (view === undefined) {
+      const page = url.slice(0, url.indexOf("?"));
+      return this.#sql("SELECT 1 FROM urls WHERE key = ? AND status = 200").get(page) && viewOf(url, page);
+    }
+    const { hint, via } = this.#linkTo(id);
+    return via !== undefined && hint === HINTS.ordinary ? view.slice(0, view.indexOf(VIEW) + VIEW.length) : view;
   }
 
   /** @param where - SQL condition on `skipped_urls`, with one parameter */
@@ -339,13 +360,14 @@ export class MarkedGroups {
  * @returns `undefined` if the response says nothing about its group, like a server error
  */
 function verdictOf(
-  { status = 0, problem, redirect }: Settled,
+  { target, status = 0, problem, redirect }: Settled,
   marks: PageMarks,
-  isCopy: boolean,
+  isNew: boolean,
 ): "junk" | "data" | "content" | undefined {
   if (status >= 500 || status === 429 || redirect !== undefined || problem?.kind === "bot-check") return undefined;
-  if (isData(marks)) return status === 200 ? "data" : undefined;
-  if (isMarked(marks) || problem?.kind === "login") return "junk";
+  const ofData = isNew ? "data" : "junk";
+  if (isData(marks)) return status === 200 ? ofData : undefined;
+  if (marks.isNoindex || problem?.kind === "login") return "junk";
   if (problem !== undefined) return undefined;
-  return isCopy && !marks.isCanonical ? "junk" : "content";
+  return isNew && !(marks.kind === "text" && isFormat(target.url)) ? "content" : ofData;
 }

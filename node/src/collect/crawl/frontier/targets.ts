@@ -6,6 +6,7 @@ import type { ImportMap } from "../links/import-map.ts";
 import type { PageMarks } from "../links/page-marks.ts";
 import type { PlaylistVariables } from "../links/streams/hls.ts";
 import type { Omission } from "../report/omissions.ts";
+import type { Contents } from "../report/passages.ts";
 import type { OpenFile } from "../warc/warc-writer.ts";
 import type { Problem } from "./problem-facts.ts";
 
@@ -143,6 +144,7 @@ export interface Settled {
   readonly identity?: string | undefined;
   /** Absent for resources and sitemaps. */
   readonly marks?: PageMarks | undefined;
+  readonly contents?: Contents | undefined;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
 }

@@ -5,7 +5,8 @@ import type { DatabaseSync } from "node:sqlite";
  * `identities`: the first URL of each page in each folder. `copy_links`: the URLs that only copies of a page link to,
  * with the `place` of the trap if they were skipped. `copy_steps`: how often such a link has led to a nested copy.
  * `token_pages`: URLs without one of their random parts, and whether it made a difference. `junk_urls`: those
- * that have counted as junk. `named_pages`: the pages with content that the lists of a form link to. `trap_run`: the run of all these.
+ * that have counted as junk. `named_pages`: the pages with content that the lists of a form link to.
+ * `passages`: what each page has added to the seen ones. `trap_run`: the run of all these.
  */
 const SCHEMA = `
   CREATE TABLE IF NOT EXISTS identities (
@@ -24,6 +25,7 @@ const SCHEMA = `
   CREATE INDEX IF NOT EXISTS token_slots ON token_pages (slot) WHERE verdict IS NOT NULL;
   CREATE TABLE IF NOT EXISTS junk_urls (id INTEGER PRIMARY KEY);
   CREATE TABLE IF NOT EXISTS named_pages (form TEXT NOT NULL, id INTEGER NOT NULL, PRIMARY KEY (form, id)) WITHOUT ROWID;
+  CREATE TABLE IF NOT EXISTS passages (id INTEGER PRIMARY KEY, checksums BLOB NOT NULL);
   CREATE TABLE IF NOT EXISTS trap_run (begun_ms INTEGER NOT NULL)`;
 
 /**
@@ -60,6 +62,7 @@ export function openTrapTables(database: DatabaseSync): void {
 export function clearTrapTables(database: DatabaseSync): void {
   database.exec(
     `DELETE FROM identities; DELETE FROM copy_links; DELETE FROM copy_steps; DELETE FROM token_pages;
-     DELETE FROM junk_urls; DELETE FROM named_pages; DELETE FROM trap_run; INSERT INTO trap_run SELECT begun_ms FROM run`,
+     DELETE FROM junk_urls; DELETE FROM named_pages; DELETE FROM passages;
+     DELETE FROM trap_run; INSERT INTO trap_run SELECT begun_ms FROM run`,
   );
 }

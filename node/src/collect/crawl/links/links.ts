@@ -56,10 +56,10 @@ export interface HtmlPage extends PageLinks {
   readonly marks: MarkupMarks;
 }
 
-/** Follows the reading of a page, for the texts of its links. `link` is called between `open` and `close` of its element. */
+/** Follows the reading of a page, as for the texts of its links. `link` is called between `open` and `close` of its element. */
 export interface LinkObserver {
-  open(element: string, alt: string | undefined): void;
-  link(kind: keyof PageLinks, url: string, element: string, alt: string | undefined): void;
+  open(element: string, attributes: Attributes): void;
+  link?(kind: keyof PageLinks, url: string, element: string, alt: string | undefined): void;
   text(text: string): void;
   close(element: string): void;
 }
@@ -265,7 +265,7 @@ class HtmlReader {
     this.#depth += 1;
     this.#readSettings(name, attributes);
     this.#marks.open(name, attributes, this.#base);
-    this.#place.observer?.open(name, attributes["alt"]);
+    this.#place.observer?.open(name, attributes);
     this.#addLinks(name, attributes);
     if (name === "iframe" && attributes["srcdoc"] !== undefined) this.#readInner(attributes["srcdoc"]);
     const refresh = promptRefreshLink(refreshValue(name, attributes));
@@ -310,7 +310,7 @@ class HtmlReader {
   /** Also reports a repeated link, which may be the first with a text. */
   #observe(links: LinkSet, link: string, name: string, attributes: Attributes): void {
     const { observer } = this.#place;
-    if (observer === undefined || links.isFull || link.startsWith("#")) return;
+    if (observer?.link === undefined || links.isFull || link.startsWith("#")) return;
     const url = crawlableUrl(link.trim(), this.#base);
     if (url !== undefined) observer.link(links === this.#pages ? "pages" : "embedded", url, name, attributes["alt"]);
   }

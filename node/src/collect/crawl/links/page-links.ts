@@ -8,17 +8,19 @@ import { type DecodedText, decodeText } from "../../../search/text/charset.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import { type ReferrerPolicy, refererFor, referrerPolicyOf } from "../fetch/referrer.ts";
 import type { LinkSource, Target } from "../frontier/targets.ts";
+import { isFormat } from "../report/address-forms.ts";
 import { type Omission, omitted, unread } from "../report/omissions.ts";
 import { fingerprintOf } from "../report/page-fingerprint.ts";
 import type { PageForm } from "../report/page-forms.ts";
 import { identityOf } from "../report/page-identity.ts";
 import { type PageProblem, pageProblem } from "../report/page-problems.ts";
+import { type Contents, PassageReader, passagesOfText, vocabularyOf } from "../report/passages.ts";
 import { crawlableUrl } from "../scope/scope.ts";
 import { streamOf } from "../warc/held-body.ts";
 import { sha1Field } from "../warc/warc-writer.ts";
 import { LinkSet, MAX_LINKS } from "./link-set.ts";
-import { type ClientRedirect, type HtmlPage, promptRefreshLink, readHtml } from "./links.ts";
-import { marksOf, type PageMarks } from "./page-marks.ts";
+import { type ClientRedirect, type HtmlPage, type LinkObserver, promptRefreshLink, readHtml } from "./links.ts";
+import { kindOf, marksOf, type PageMarks } from "./page-marks.ts";
 import {
   declaredFormat,
   type Format,
@@ -67,6 +69,7 @@ export interface PageAnalysis {
   readonly identity?: string | undefined;
   /** Absent for resources and sitemaps. */
   readonly marks?: PageMarks;
+  readonly contents?: Contents;
   /** A link whose path segments repeat endlessly. */
   readonly repeatingLink: string | undefined;
   readonly omissions: readonly Omission[];
@@ -188,7 +191,10 @@ async function listLinks(
   const listed = {
     ...NOTHING,
     ...listedTargets(list, target, following),
-    ...(list.kind === "feed" && { marks: { ...marksOf(page, following.isInScope), kind: "data" as const } }),
+    ...(list.kind === "feed" && {
+      marks: { ...marksOf(page), kind: "data" as const },
+      contents: await textContents(page, true),
+    }),
   };
   if (format !== "xml") return listed;
   const { embedded, source } = readResource(page, format, target, await headOf(page));
@@ -197,7 +203,8 @@ async function listLinks(
 
 async function htmlLinks(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const body = await textOf(page, true);
-  const html = readPage(page, body);
+  const passages = target.level === 0 ? new PassageReader() : undefined;
+  const html = readPage(page, body, passages);
   const { base, importMap, policy = referrerPolicyOf(policyHeaderOf(page)) } = html;
   const source = { referrer: page.url, policy, base, importMap };
   const found = documentLinks(page, { ...html, source }, target, following, MAX_FRAME_LEVEL);
@@ -206,6 +213,7 @@ async function htmlLinks(page: FetchedPage, target: Target, following: FollowRul
     links: withOwnPolicies(found.links, html.policies),
     omissions: [...found.omissions, ...unread("page-unread", !body.isWhole)],
     ...(target.level === 0 ? classifyPage(page, html, following) : {}),
+    contents: passages && body.isWhole && html.omissions.length === 0 ? pageContents(html, passages) : {},
     identity:
       page.status === 200 && html.forward === undefined ? identityOf(page.url, body.text, html.pages) : undefined,
     ...redirected(html.forward, { ...target, source: forPages(source) }, following),
@@ -221,7 +229,10 @@ async function resourceLinks(
 ): Promise<PageAnalysis> {
   if (target.level > 0 && page.status === 200 && isSearchIndex(page.url)) return indexLinks(page, target, following);
   const identity = page.status === 200 ? sha1Field(page.payloadSha1) : undefined;
-  const about = target.level === 0 ? { ...classifyPage(page, undefined, following), identity } : {};
+  const about =
+    target.level === 0
+      ? { ...classifyPage(page, undefined, following), identity, contents: await textContents(page) }
+      : {};
   if (format === undefined || page.status >= 300) return { ...NOTHING, ...about };
   const { text, isWhole } = await textOf(page, false);
   const references = readResource(page, format, target, text);
@@ -232,6 +243,23 @@ async function resourceLinks(
     omissions: [...found.omissions, ...unread("page-unread", !isWhole)],
     needsBrowser: target.level === 0 && references.needsBrowser === true,
   };
+}
+
+function pageContents(html: HtmlPage, passages: PassageReader): Contents {
+  const { title, text } = html.content;
+  return {
+    passages: passages.result(html),
+    vocabulary: html.pages.some(isFormat) ? vocabularyOf(`${title} ${text}`) : undefined,
+  };
+}
+
+async function textContents(page: FetchedPage, isFeed = false): Promise<Contents> {
+  const type = fieldOf(page.headers, "content-type") ?? "";
+  if (!isFeed && kindOf(type) !== "text") return {};
+  const { text, isWhole } = await textOf(page, false);
+  if (!isWhole) return {};
+  const kind = isFeed ? "feed" : /csv|tab-separated/i.test(type) ? "table" : "text";
+  return { passages: passagesOfText(text, kind), vocabulary: isFormat(page.url) ? vocabularyOf(text) : undefined };
 }
 
 async function indexLinks(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
@@ -296,8 +324,8 @@ function withOwnPolicies(links: readonly Target[], policies: ReadonlyMap<string,
   });
 }
 
-function readPage(page: FetchedPage, { text, charset }: DecodedText): HtmlPage {
-  const html = readHtml(text, page.url, charset);
+function readPage(page: FetchedPage, { text, charset }: DecodedText, observer: LinkObserver | undefined): HtmlPage {
+  const html = readHtml(text, page.url, charset, observer);
   if (html.forward !== undefined || !html.content.isBare) return html;
   const { omissions } = refusal(refreshLinkOf(page), page.url);
   return { ...html, forward: refreshOf(page, html), omissions: [...html.omissions, ...omissions] };
@@ -325,7 +353,7 @@ function classifyPage(
   const { url, status, headers, body } = page;
   const { forward, content, repeatingLink, needsBrowser = false } = html ?? {};
   return {
-    marks: marksOf(page, isInScope, html?.marks),
+    marks: marksOf(page, html?.marks),
     needsBrowser: needsBrowser && forward === undefined,
     forms: status === 200 && forward === undefined ? html?.forms : undefined,
     problem: forward === undefined ? pageProblem({ url, status, headers, size: body.size, content }) : undefined,

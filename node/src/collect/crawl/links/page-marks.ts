@@ -8,10 +8,8 @@ export interface PageMarks {
   readonly isNoindex: boolean;
   /** Applies to all its links. */
   readonly isNofollow: boolean;
-  /** It names itself as canonical. */
-  readonly isCanonical: boolean;
-  /** URL of another page that it names as canonical. */
-  readonly original: string | undefined;
+  /** Which page it names as canonical. */
+  readonly canonical: "itself" | "another" | undefined;
   /** URLs to which it has only links with `rel="nofollow"`. */
   readonly nofollowLinks: ReadonlySet<string>;
 }
@@ -61,27 +59,22 @@ interface Response {
 }
 
 /** @param markup - absent if it is not HTML */
-export function marksOf(
-  { url, headers }: Response,
-  isInScope: (url: string) => boolean,
-  markup?: MarkupMarks,
-): PageMarks {
+export function marksOf({ url, headers }: Response, markup?: MarkupMarks): PageMarks {
   const valuesOf = (field: string) => headers.flatMap(([name, value]) => (name.toLowerCase() === field ? value : []));
   const tags = valuesOf("x-robots-tag").filter((value) => !FOR_ONE_ROBOT.test(value));
   const directives = new Set([...(markup?.directives ?? []), ...tags.flatMap(directivesOf)]);
   const named = markup?.canonical ?? canonicalInHeader(valuesOf("link").join(","), url);
-  const isCanonical = named !== undefined && spellingOf(new URL(url)) === spellingOf(new URL(named));
   return {
     kind: markup === undefined ? kindOf(valuesOf("content-type")[0] ?? "") : "page",
     isNoindex: directives.has("noindex") || directives.has("none"),
     isNofollow: directives.has("nofollow") || directives.has("none"),
-    isCanonical,
-    original: named !== undefined && !isCanonical && mayBeCopy(url, named, isInScope) ? named : undefined,
+    canonical:
+      named === undefined ? undefined : spellingOf(new URL(url)) === spellingOf(new URL(named)) ? "itself" : "another",
     nofollowLinks: markup?.nofollowLinks ?? new Set(),
   };
 }
 
-function kindOf(contentType: string): PageMarks["kind"] {
+export function kindOf(contentType: string): PageMarks["kind"] {
   if (/[/+](?:json|xml)\b/i.test(contentType)) return "data";
   return /^\s*text\//i.test(contentType) ? "text" : "file";
 }
@@ -91,13 +84,6 @@ function canonicalInHeader(value: string, base: string): string | undefined {
     if (/;\s?rel\s?=\s?(?:"[^"]{0,100})?\bcanonical\b/i.test(parameters)) return crawlableUrl(link, base);
   }
   return undefined;
-}
-
-/** A page is no copy of one that the crawl leaves out, or of the home page, which faulty templates name everywhere. */
-function mayBeCopy(url: string, named: string, isInScope: (url: string) => boolean): boolean {
-  const { pathname, search } = new URL(named);
-  const isHome = pathname === "/" && search === "" && new URL(url).pathname !== "/";
-  return !isHome && isInScope(named);
 }
 
 /** Equal for the usual spellings of one address. */

@@ -48,6 +48,35 @@ export function formsOf(url: string): AddressForms {
   };
 }
 
+/** Whether an address asks for a page in another format. */
+export const isFormat = (url: string): boolean => /[?&](?:format|fmt|output|export)=/i.test(url);
+
+/** Whether an address may be that of a page itself. Those of tools name an action, or have several parameters. */
+export function isOwnAddress(url: string): boolean {
+  const names = [...new URL(withoutSession(url)).searchParams.keys()];
+  return names.length <= 1 && !names.some((name) => VERB.test(name));
+}
+
+/** In the name of a group, it stands for the parameters of the page. */
+export const VIEW = "?…";
+
+/**
+ * A view is an address that differs from that of a page only in its query, such as another order or format.
+ *
+ * @returns the group of the views that set the same parameters: `example.org/report/*?…&sort=*`
+ */
+export function viewOf(url: string, from: string): string | undefined {
+  const [view, page] = [new URL(withoutSession(url)), URL.parse(withoutSession(from))];
+  if (view.host !== page?.host || view.pathname !== page.pathname) return undefined;
+  const known = new Set(page.search.slice(1).split("&"));
+  const changed = view.search
+    .slice(1)
+    .split("&")
+    .filter((pair) => pair !== "" && !known.has(pair));
+  view.search = changed.join("&");
+  return changed.length === 0 ? undefined : formsOf(view.href).form.replace("?", `${VIEW}&`);
+}
+
 function segmentsOf(pathname: string, search: string): string[] {
   const segments = pathname.replace(/%3a/gi, ":").split("/").filter(Boolean);
   if (search === "" && INDEX.test(segments.at(-1) ?? "")) segments.pop();

@@ -255,7 +255,7 @@ export function trapLine({ kind, place, example, skipped, fetched }: CrawlReport
   const detail = skipped === 0 ? undefined : `${skipped} links not followed in all`;
   if (fetched === undefined) return { text: `${TRAP_TEXTS[kind]}: ${place}`, example, detail };
   return {
-    text: `${fetched} × noindex page, copy or login form fetched: ${place}`,
+    text: `${fetched} × page with nothing new, noindex or a login form fetched: ${place}`,
     example,
     detail,
   };

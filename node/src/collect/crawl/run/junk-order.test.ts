@@ -194,6 +194,36 @@ test.each([
   expect(place.count("/post/")).toBe(70);
 });
 
+const nameOf = (url = "") => new URL(url, "http://site").searchParams;
+
+test.each([
+  ["their own texts and a canonical link", (at: number) => `<link rel="canonical" href="/item">${text(word(at))}`],
+  ["one picture", (at: number) => `${text("")}<img src="/${at}.jpg">`],
+  ["numbers", (at: number) => `${text("")}<table><tr><td>${at % 10}<td>${Math.floor(at / 10)}</table>`],
+])("beside a tool, all pages are fetched that differ in %s", async (_name, body) => {
+  const items = range(70).map((at) => `/item?show=all&key=${word(at)}`);
+  const rows = range(6).map((at) => `<tr><td>${word(at)}<td>${at}`);
+  const views = (order: string) => range(300).map((at) => `/table?order=${word(at)}&then=${order}`);
+  const sorted: SiteHandler = (request, response) => {
+    const order = nameOf(request.url).get("order") ?? "";
+    const shown = order.length % 2 === 0 ? rows : rows.toReversed();
+    const links = linksTo(...views(order).slice(0, 12), `${request.url}&format=csv`);
+    sent("text/html", `${text("table")}<table>${shown.join("")}</table><p>${links}`)(request, response);
+  };
+  await using place = await setUp({
+    ...Object.fromEntries(["", ...range(12).map(word)].flatMap((order) => views(order).map((path) => [path, sorted]))),
+    ...Object.fromEntries(items.map((path, at) => [path, body(at)])),
+    "/": linksTo("/table?order=b&then=", "/later"),
+    "/later": text("later") + linksTo("/latest"),
+    "/latest": text("latest") + linksTo("/item"),
+    "/item": text("items") + linksTo(...items),
+  });
+  const { state, report } = await place.crawl();
+  expect([state, place.count("/item?")]).toEqual(["finished", 70]);
+  expect(place.site.asked.filter((path) => /^\/table(?!.*csv)/.test(path)).length).toBeLessThan(60);
+  expect(report.traps.map(({ place }) => place)).toContain(`${new URL(place.site.url).host}/*?…`);
+});
+
 const LARGE = "x".repeat(600_000);
 const playlist = (segment: string, end: string) =>
   sent("application/vnd.apple.mpegurl", `#EXTM3U\n#EXT-X-VERSION:3\n#EXTINF:4,\n${segment}\n${end}`);

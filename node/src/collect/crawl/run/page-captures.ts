@@ -323,6 +323,7 @@ export class PageCaptures {
       fingerprint,
       identity,
       marks: found.marks,
+      contents: found.contents,
       repeatingLink,
       bytes: page.body.size + found.bytes,
       loaded: found.loaded,
@@ -442,6 +443,7 @@ export class PageCaptures {
       wasExplored: this.#config.interact !== false,
       // Scripts produce different content for each page.
       fingerprint: undefined,
+      contents: {},
       identity:
         found.identity && renderedIdentity(page.url, found.identity, { ...rendered, payloads: payloadsOf(rendered) }),
     };

@@ -25,7 +25,7 @@ export class LinkTexts implements LinkObserver {
     else keep(this[kind], url, alt);
   }
 
-  open(element: string, alt = ""): void {
+  open(element: string, { alt = "" }: { readonly alt?: string | undefined }): void {
     // As in browsers, a link ends where the next one begins.
     if (element === "a") this.#endAnchor();
     if (UNSHOWN.test(element)) this.#unshown += 1;

@@ -1,0 +1,81 @@
+import { DatabaseSync } from "node:sqlite";
+import { expect, test } from "vitest";
+import { readHtml } from "../links/links.ts";
+import { marksOf } from "../links/page-marks.ts";
+import { PassageReader, passagesOfText, vocabularyOf } from "../report/passages.ts";
+import { SeenPassages } from "./seen-passages.ts";
+
+function open() {
+  const database = new DatabaseSync(":memory:");
+  database.exec("CREATE TABLE passages (id INTEGER PRIMARY KEY, checksums BLOB NOT NULL)");
+  return database;
+}
+
+function isNewPage(seen: SeenPassages, path: string, html: string): boolean {
+  const [url, reader] = [new URL(path, "https://example.org/").href, new PassageReader()];
+  const page = readHtml(html, url, "utf-8", reader);
+  const contents = { passages: reader.result(page), vocabulary: vocabularyOf(page.content.text) };
+  return seen.isNew(url, contents, marksOf({ url, headers: [] }, page.marks));
+}
+
+const table = (...rows: string[]) =>
+  `<table>${rows.map((row) => `<tr><td><div>${row.replaceAll(",", "</div><td><div>")}</div>`).join("")}</table>`;
+
+test.each([
+  ["rows in another order", table("Ann,1", "Bob,2"), table("Bob,2", "Ann,1"), false],
+  ["some of the paragraphs", "<p>Ferns<p>Mosses", "<p>Mosses", false],
+  ["other markup", "<p>Tall <b>ferns</b>", '<li class="odd"><a href="?x">Tall</a>\n ferns', false],
+  ["a clock", "<p>Made at 14:05:09 in 0.031 s", "<p>Made at 9:05:10 in 12 ms", false],
+  ["a token", '<script>t = "9f86d081884c7d659a2f"</script>', '<script>t = "60303ae22b998861bce3"</script>', false],
+  ["ages", table("Ann,40 seconds"), table("Ann,2 minutes"), false],
+  ["a parameter against caches", '<img src="a.png?t=1700000000">', '<img src="a.png?t=1700000001">', false],
+  ["another picture", '<p>Ferns<img src="9f86d081884c7d659a.jpg">', '<p>Ferns<img src="60303ae22b998861bc.jpg">', true],
+  ["another inline picture", '<p>Ferns<img src="data:,a">', '<p>Ferns<img src="data:,b">', true],
+  ["another drawing", '<svg><path d="M0 0L1 1"/></svg>', '<svg><path d="M0 0L1 2"/></svg>', true],
+  ["another file", '<a href="//cdn.example/a.pdf">Get</a>', '<a href="//cdn.example/b.pdf">Get</a>', true],
+  ["the same numbers in other cells", table("1,2", "3,4"), table("2,1", "3,4"), true],
+  ["another sign", table("Oslo,3"), table("Oslo,-3"), true],
+  ["a timetable", table("Ferry,08:15:00"), table("Ferry,08:45:00"), true],
+  ["the same numbers in another list", "<li>1<li>2<li>3", "<li>3<li>1", true],
+  ["other data in a script", '<script>show({ name: "Ann" })</script>', '<script>show({ name: "Bob" })</script>', true],
+  ["other Chinese text", "<p>蕨类植物", "<p>苔藓植物", true],
+])("a view with %s", (_name, first, second, isNew) => {
+  const seen = new SeenPassages(open());
+  expect([isNewPage(seen, "/?a=1&b=1", first), isNewPage(seen, "/?a=1&b=2", second)]).toEqual([true, isNew]);
+});
+
+test("an article is new after a list and an old version have shown all of it, and a copy is not", () => {
+  const seen = new SeenPassages(open());
+  isNewPage(seen, "/", "<p>Ferns<p>Mosses");
+  isNewPage(seen, "/old/1", '<meta name="robots" content="noindex"><p>Ferns');
+  const pages = [
+    ["/?p=1", "<p>Ferns"],
+    ["/copy", "<div>Ferns"],
+    ["//other.example/", "<p>Ferns"],
+  ] as const;
+  expect(pages.map(([path, html]) => isNewPage(seen, path, html))).toEqual([true, false, true]);
+});
+
+test.each([
+  ["the same rows", "Ann,12\nBob,7", false],
+  ["other columns and dates", "name,count,changed\n12,Ann,2024-05-06T07:08:09Z", false],
+  ["another number", "name,count\nAnn,12\nBob,8", true],
+  ["a further text", "Ann,12,who has walked along the river to look for tall ferns", true],
+])("CSV with %s", (_name, text, isNew) => {
+  const [seen, url] = [new SeenPassages(open()), "https://example.org/people?format=csv"];
+  isNewPage(seen, "/people", table("Ann,12", "Bob,7"));
+  const contents = { passages: passagesOfText(text, "table"), vocabulary: vocabularyOf(text) };
+  expect(seen.isNew(url, contents, marksOf({ url, headers: [["content-type", "text/csv"]] }))).toBe(isNew);
+});
+
+test("a resumed run remembers recent passages, and stores a bounded number", () => {
+  const database = open();
+  const url = "https://example.org/?a=1&b=2";
+  const marks = marksOf({ url, headers: [] });
+  const page = (at: number) => ({ passages: Array.from({ length: 10_000 }, (_, one) => 10_000 * at + one) });
+  const seen = new SeenPassages(database);
+  for (let at = 0; at < 35; at++) seen.isNew(url, page(at), marks);
+  expect(database.prepare("SELECT count(*) AS n FROM passages").get()).toEqual({ n: 15 });
+  const resumed = new SeenPassages(database);
+  expect([34, 20, 19].map((at) => resumed.isNew(url, page(at), marks))).toEqual([false, false, true]);
+});

@@ -1,0 +1,124 @@
+/**
+ * Divides a document into passages: paragraphs, table rows, pictures and files. A page is new to a crawl if one of its passages is. A
+ * passage is known by a checksum of its words, so a row is the same in HTML and in CSV. Clocks and tokens are left out. Pure.
+ */
+import { crc32 } from "node:zlib";
+import type { LinkObserver, PageLinks } from "../links/links.ts";
+
+/** What is known of a document. One without passages counts as new, unless it is an exact copy. */
+export interface Contents {
+  readonly passages?: readonly number[] | undefined;
+  /** Of a page that offers other formats, or of a text that may be one. */
+  readonly vocabulary?: Vocabulary | undefined;
+}
+
+/** Checksums of distinct words. */
+export type Vocabulary = Readonly<Record<"words" | "numbers", readonly number[]>>;
+
+const MAX_PASSAGES = 20_000;
+const MAX_VOCABULARY_CHARS = 128 * 1024;
+
+const BLOCKS: ReadonlySet<string> = new Set(
+  `address article aside blockquote body br caption div dl dt fieldset figcaption footer form h1 h2 h3 h4 h5 h6 header hr li
+   main nav ol option p pre script section table title ul`.split(/\s+/),
+);
+const WORD = /-?\p{N}+|[\p{L}\p{M}\p{S}]+/gu;
+const LETTER = /\p{L}/u;
+const DIGIT = /\d/;
+/** How long ago something was. Tables have such columns too. */
+const AGE = /\b\d{1,3} (?:second|minute|hour)s?\b/g;
+/** In a table row these are data, as in a timetable. */
+const CLOCK_OR_TOKEN = anyOf(
+  /\b\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?|\dT\d\d:\d\d:[\d.]{2,12}/,
+  // Seconds or milliseconds since 1970, and how long the request took.
+  /\b1\d{9}(?:\d{3})?\b|\b\d{1,4}[.,]\d{1,9} ?(?:s|secs?|seconds)\b|\b\d[\d.]{0,8} ?ms\b/,
+  /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[\da-z]{16,}/,
+);
+/** Each format has its own way to write these. */
+const MARKUP_OR_DATE = anyOf(
+  /(?:<|&lt;)\/?[a-z?][^<>]{0,300}?(?:>|&gt;)|&#?\w{1,8};|https?:\/\/[^\s<>"]{1,500}/,
+  /\d{1,4}[-/.]\d\d?[-/.]\d{1,4}t?|\d\d?:\d\d(?::\d\d)?z?|\d\d? [a-z]{3} \d{4}/,
+);
+const FILE = /^[^?]*\/\/[^?]*\/[^?/]*\.(?!s?html?|php|aspx?|jsp|cgi|pl|cfm)[a-z]\w{1,3}$/i;
+
+function anyOf(...patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join("|"), "gi");
+}
+
+export class PassageReader implements LinkObserver {
+  readonly #passages = new Set<number>();
+  #text = "";
+  #hasLetter = false;
+  /** How many table rows are open. */
+  #rows = 0;
+  #isStyle = false;
+
+  open(element: string, { src, d, points }: Readonly<Record<string, string | undefined>> = {}): void {
+    this.#pass(element, 1);
+    const drawing = src?.startsWith("data:") === true ? src : (d ?? points);
+    if (drawing !== undefined) this.#add(drawing);
+  }
+
+  text(text: string): void {
+    if (this.#isStyle) return;
+    this.#text += text;
+    this.#hasLetter ||= LETTER.test(text);
+  }
+
+  close(element: string): void {
+    this.#pass(element, -1);
+  }
+
+  /** @returns `undefined` if there are none, or too many */
+  result({ embedded, pages }: PageLinks = { embedded: [], pages: [] }): readonly number[] | undefined {
+    this.#end();
+    for (const url of embedded) this.#add(url.replace(/=[\d.]{10,}/g, "="));
+    for (const url of pages) if (FILE.test(url)) this.#add(url);
+    const { size } = this.#passages;
+    return size === 0 || size > MAX_PASSAGES ? undefined : [...this.#passages];
+  }
+
+  #pass(element: string, step: number): void {
+    this.#isStyle = element === "style" && step > 0;
+    // A number alone says nothing, so it joins the next block.
+    if (element === "tr" || (this.#rows === 0 && this.#hasLetter && BLOCKS.has(element))) this.#end();
+    else if (this.#text !== "") this.#text += " ";
+    if (element === "tr") this.#rows += step;
+  }
+
+  #end(): void {
+    let text = this.#text;
+    if (DIGIT.test(text)) text = (this.#rows > 0 ? text : text.replace(CLOCK_OR_TOKEN, "")).replace(AGE, "");
+    const words = text.match(WORD);
+    if (words !== null) this.#add(words.join(" "));
+    this.#text = "";
+    this.#hasLetter = false;
+  }
+
+  #add(passage: string): void {
+    if (this.#passages.size <= MAX_PASSAGES) this.#passages.add(crc32(passage));
+  }
+}
+
+/** What divides the passages of a text that is no page. */
+const SEPARATORS = { table: /\n/, text: /\n\r?\n/, feed: /<\/?(?:item|entry)[\s>]/ } as const;
+
+export function passagesOfText(text: string, kind: keyof typeof SEPARATORS): readonly number[] | undefined {
+  const parts = text.split(SEPARATORS[kind], MAX_PASSAGES + 1);
+  if (parts.length > MAX_PASSAGES) return undefined;
+  const reader = new PassageReader();
+  // The head of a feed names its own address.
+  for (const part of parts.slice(kind === "feed" ? 1 : 0)) {
+    reader.open("tr");
+    reader.text(part);
+    reader.close("tr");
+  }
+  return reader.result();
+}
+
+export function vocabularyOf(text: string): Vocabulary | undefined {
+  if (text.length > MAX_VOCABULARY_CHARS) return undefined;
+  const all = new Set(text.toLowerCase().replace(MARKUP_OR_DATE, " ").match(WORD));
+  const { words = [], numbers = [] } = Object.groupBy(all, (word) => (DIGIT.test(word) ? "numbers" : "words"));
+  return { words: words.map((word) => crc32(word)), numbers: numbers.map((number) => crc32(number)) };
+}
