@@ -22,7 +22,7 @@ import {
 } from "../archive/warc/index.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { isRedirect } from "../model/captures/is-redirect.ts";
-import { TRUNCATED_FIELD } from "../model/captures/truncation.ts";
+import { TRUNCATED_FIELD, truncationOf } from "../model/captures/truncation.ts";
 import { browserHeaders } from "../model/replay/browser-settings.ts";
 import { ReplayError } from "./errors.ts";
 import { nearest, type Wanted } from "./nearest.ts";
@@ -92,7 +92,7 @@ async function readCapture(
   const held = original === undefined ? payload : await openPayload(source);
   const http = headOf(payload.http, held.http);
   // Some tools mark a revisit as truncated, because it has no body of its own.
-  const cause = source.type === "revisit" ? undefined : fieldOf(source.headers, "warc-truncated");
+  const cause = source.type === "revisit" ? undefined : truncationOf(source.headers);
   const headers = [...browserHeaders(record.headers), ...withOneType(http?.headers ?? contentTypeOf(source))];
   const open = files.move();
   return {

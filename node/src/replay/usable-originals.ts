@@ -1,4 +1,5 @@
 /** Decides for crawls and campaigns whether a response may be stored as a revisit. In doubt, it is stored in full. */
+
 import { createHash } from "node:crypto";
 import { recordTimestamp } from "../archive/captures/record-date.ts";
 import { surt } from "../archive/captures/surt.ts";
@@ -14,6 +15,7 @@ import { digestKey, toBase32 } from "../archive/warc/digest.ts";
 import { endingWith, openPayload, readRecordAt } from "../archive/warc/index.ts";
 import type { WithdrawnPages } from "../archive/withdrawals/withdrawn-pages.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
+import { truncationOf } from "../model/captures/truncation.ts";
 import { holdsResults } from "../model/crawls/site-search.ts";
 import { unlessAborted } from "../platform/lifecycle/unless-aborted.ts";
 import { RecentValues } from "../platform/limits/recent-values.ts";
@@ -202,7 +204,7 @@ export class UsableOriginals implements OriginalService {
     await using opened = await readRecordAt(endingWith(source, place), place, signal);
     const { record } = opened;
     const date = fieldOf(record.headers, "warc-date");
-    const isTruncated = fieldOf(record.headers, "warc-truncated") !== undefined;
+    const isTruncated = truncationOf(record.headers) !== undefined;
     if (date === undefined || isTruncated || holdsResults(record) !== isResults) return undefined;
     const sha1 = createHash("sha1");
     for await (const chunk of (await openPayload(record)).body) sha1.update(chunk);

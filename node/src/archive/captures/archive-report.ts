@@ -1,6 +1,7 @@
 /** The report on an archive file: counts and remarks that are collected while it is read. */
 
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { isSegment } from "../../model/captures/truncation.ts";
 import {
   type ArchiveRecord,
   type ByteSource,
@@ -20,6 +21,8 @@ export interface ArchiveReport {
   readonly digests: { readonly verified: number; readonly mismatched: number; readonly unsupported: number };
   /** Payload digests that match only when computed over the still chunked body or over the whole block. */
   readonly oddPayloads: { readonly chunked: number; readonly block: number };
+  /** Records that are segments. */
+  readonly segments: number;
   /** Complete records with invalid or unreadable fields, at most `MAX_REMARKS`. */
   readonly remarks: readonly RecordWarning[];
   /** Size of the stored file. */
@@ -71,6 +74,7 @@ const UNPRINTABLE = /[\0-\x20\x7f-\xa0\u2028\u2029]/;
 
 export class ArchiveReportBuilder {
   #records = 0;
+  #segments = 0;
   #created: string | undefined;
   #format: ArchiveReport["format"] = "unknown";
   readonly #types = new Map<string, number>();
@@ -84,6 +88,10 @@ export class ArchiveReportBuilder {
     if (this.#records === 0) this.#created = date;
     for (const text of found.digests.notes ?? []) this.#remark(record, text);
     for (const text of headerProblems(record, date)) this.#remark(record, text);
+    if (isSegment(record.headers)) {
+      this.#segments += 1;
+      this.#remark(record, "is a segment; its capture is truncated, because segments are not joined");
+    }
     this.#records += 1;
     this.#format = record.format;
     const known = this.#types.has(record.type) || this.#types.size < MAX_TYPES;
@@ -121,6 +129,7 @@ export class ArchiveReportBuilder {
       damaged: this.#damaged,
       digests: { ...this.#digests },
       oddPayloads: { ...this.#oddPayloads },
+      segments: this.#segments,
       remarks: this.#remarks,
       bytes: source.size,
       created: this.#created,

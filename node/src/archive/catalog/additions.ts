@@ -10,6 +10,7 @@ import { ATTACHMENTS, UNREAD_FILES } from "./attachments.ts";
 import { CAPTURE_BLOCKS } from "./blocks/block-table.ts";
 import { CONVERSIONS } from "./conversions.ts";
 import { FILE_COPIES } from "./file-copies.ts";
+import { OUTDATED_FILES } from "./outdated-files.ts";
 import { BY_SOURCE } from "./policy-copies.ts";
 import { RECORD_IDS, SETTLED } from "./record-ids.ts";
 import { TAKEDOWN_INDEX } from "./takedown-index.ts";
@@ -54,6 +55,7 @@ const ADDITIONS = {
   takedown_index: TAKEDOWN_INDEX,
   capture_blocks: CAPTURE_BLOCKS,
   blobs_by_source: BY_SOURCE,
+  blobs_outdated: OUTDATED_FILES,
 };
 
 /** Call it in a transaction, after `indexNotes` and `followJournal`. */

@@ -13,6 +13,8 @@ export interface DigestCounts {
   readonly chunked: number;
   /** Payload digests that match the whole block. */
   readonly block: number;
+  /** Segments of records, whose payload digests cannot be verified. Absent if there are none. */
+  readonly segments?: number;
 }
 
 /** A file's entry in the catalog. */

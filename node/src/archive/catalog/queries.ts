@@ -376,7 +376,8 @@ const SEQUENCE_OF = `SELECT coalesce(
 
 const NAMED = "c.name = :collection AND b.filename = :filename ORDER BY b.sequence DESC LIMIT 100";
 
-const UNFINISHED_AFTER = `b.sequence > :sequence AND ${IS_UNFINISHED} ORDER BY b.sequence LIMIT :limit + 0`;
+const UNFINISHED_AFTER = `b.sequence IN (SELECT sequence FROM blobs b WHERE sequence > :sequence AND ${IS_UNFINISHED}
+  UNION SELECT sequence FROM blobs WHERE sequence > :sequence AND outdated IS NOT 0) ORDER BY b.sequence LIMIT :limit + 0`;
 
 const WITH_FILES_AFTER = `SELECT name FROM collections c WHERE name IN (SELECT value FROM json_each(:names))
   AND EXISTS (SELECT 1 FROM blobs WHERE collection = c.id AND sequence > :sequence AND sequence <= :last) ORDER BY name`;

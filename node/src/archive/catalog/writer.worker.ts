@@ -24,6 +24,7 @@ import { type Edit, Journal, type JournalEntry, type Withdrawal } from "./journa
 import { journalBytes } from "./journal-bytes.ts";
 import { editKey } from "./journal-state.ts";
 import { countNotes, indexNotes } from "./notes.ts";
+import { markOutdatedFiles } from "./outdated-files.ts";
 import { storeRecordIds } from "./record-ids.ts";
 import { namedEntries, rename } from "./same-name.ts";
 import { MIGRATIONS, UPDATE_TIMES } from "./schema.ts";
@@ -75,9 +76,9 @@ function insertCaptures(database: DatabaseSync, blob: number, collection: number
 }
 
 const INSERT_BLOB = `INSERT INTO blobs (collection, hash, filename, size, format, compression, records, captures, damaged,
-  damaged_ranges, damaged_bytes, digests, reason, received_at, first_id, last_id, created_seconds, origin)
+  damaged_ranges, damaged_bytes, digests, reason, received_at, first_id, last_id, created_seconds, origin, outdated)
   VALUES (:collection, :hash, :filename, :size, :format, :compression, :records, :captures, :damaged,
-  :damagedRanges, :damagedBytes, :digests, :reason, :receivedAt, :firstId, :lastId, :createdSeconds, :origin)`;
+  :damagedRanges, :damagedBytes, :digests, :reason, :receivedAt, :firstId, :lastId, :createdSeconds, :origin, 0)`;
 
 function insertBlob(database: DatabaseSync, { entry, reading, spool, rows, captures }: Commit): number {
   const collection = collectionId(database, entry.collection);
@@ -163,6 +164,7 @@ export const main = await threadMain((files: CatalogFiles) => {
       applySkippedEdits(database, journal);
       followJournal(database, journal, journalBytes(database));
       addLookups(database);
+      markOutdatedFiles(database);
     });
     opening.move();
     opened = { database, journal };

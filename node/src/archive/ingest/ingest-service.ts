@@ -194,7 +194,7 @@ export interface IngestService {
   /** The same for files with entries, in the order of the journal and in one transaction. */
   replay(files: readonly JournaledFile[], signal: AbortSignal): Promise<readonly (string | undefined)[]>;
   /**
-   * Indexes a file again that was not read to its end. The journal does not change, so every member does this itself.
+   * Indexes a file again that was not read to its end, or is outdated. The journal does not change, so every member does this itself.
    *
    * @returns false if its content is unavailable
    * @throws {StorageError} of the volume, the bucket or the index; the signal's reason
@@ -313,7 +313,7 @@ function readAgain(deps: IngestDeps, file: CatalogBlob, signal: AbortSignal): Pr
     const { reading, captures, isLost } = await deps.parser.parse(input, size, signal);
     if (isLost) return false;
     // Neither a failed attempt nor bytes that were damaged since may take captures away.
-    if (captures < file.captures || reading.reason === file.reason) return true;
+    if (captures < file.captures || (reading.reason !== undefined && reading.reason === file.reason)) return true;
     if (reading.reason === undefined && reading.records === 0) return true;
     const sequence = await deps.index.replaceReading({
       sequence: file.sequence,

@@ -28,6 +28,7 @@ function readingOf({
   damaged,
   digests,
   oddPayloads,
+  segments,
   created,
 }: ArchiveReport): ParseResult {
   return {
@@ -35,7 +36,7 @@ function readingOf({
     compression,
     records,
     damaged,
-    digests: { ...digests, ...oddPayloads },
+    digests: { ...digests, ...oddPayloads, ...(segments > 0 && { segments }) },
     reason: undefined,
     createdSeconds: created === undefined ? undefined : epochSecondsOf(created),
   };

@@ -1,6 +1,6 @@
 /**
  * Reads stored files again whose captures are not all in the catalog: their storage was unavailable or hung, or an
- * earlier version gave up after a fixed time, or did not look for attached records.
+ * earlier version gave up after a fixed time, did not look for attached records, or left addresses without a scheme.
  */
 
 import { DAY_MS } from "../../contract/time-units.ts";

@@ -5,6 +5,7 @@
  */
 
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { isSegment } from "../../model/captures/truncation.ts";
 import { type ParsedDigest, parseDigest } from "./digest.ts";
 import type { ArchiveRecord, DigestForm, DigestOutcome } from "./record.ts";
 
@@ -25,8 +26,8 @@ const HAS_PAYLOAD: ReadonlySet<string> = new Set(["response", "resource", "metad
 export function digestPlan({ headers, type }: ArchiveRecord): DigestPlan {
   const blockField = fieldOf(headers, "warc-block-digest");
   const payloadField = fieldOf(headers, "warc-payload-digest");
-  // NOTE: a revisit's payload digest is that of the record it refers to.
-  const ownField = type === "revisit" ? undefined : payloadField;
+  // NOTE: a revisit's payload digest is that of the record it refers to, and a segment's that of all segments.
+  const ownField = type === "revisit" || isSegment(headers) ? undefined : payloadField;
   const block = blockField === undefined ? undefined : parseDigest(blockField);
   const payload = ownField === undefined ? undefined : parseDigest(ownField);
   const unsupportedFields = [

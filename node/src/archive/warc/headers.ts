@@ -5,9 +5,11 @@
  * Strict where a wrong guess would lose other records: a length is digits only and a safe integer.
  * @see https://iipc.github.io/warc-specifications/specifications/warc-format/warc-1.1/
  */
+
 import { isIP } from "node:net";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import type { HeaderField } from "./record.ts";
+import { lacksScheme } from "./target-uri.ts";
 
 /** Maximum header length, bytes. Real ones stay below 64 KiB; longer ones are hostile or not headers. */
 export const MAX_HEADER_BYTES = 1 << 20;
@@ -198,7 +200,9 @@ const ARC_DATE = /^(?:\d{8}|\d{10}|\d{12}|\d{14,18})$/;
 export function parseArcLine(line: string, lengthBytes: number): HeadOutcome {
   const words = line.trimEnd().split(" ");
   const contentLength = parseLength(words.at(-1));
-  if (contentLength === undefined || !ARC_URI.test(words[0] ?? "")) return { reason: "not a record header" };
+  const [first = "", second = ""] = words;
+  const isAddress = ARC_URI.test(first) || (isIP(second) !== 0 && lacksScheme(first));
+  if (contentLength === undefined || !isAddress) return { reason: "not a record header" };
   const dateAt = arcDateAt(words);
   const uri = words.slice(0, Math.max(0, dateAt - 1)).join(" ");
   if (dateAt < 2 || dateAt > words.length - 3) return { reason: "not a record header" };

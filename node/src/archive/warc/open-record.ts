@@ -8,6 +8,7 @@ import { WarcError } from "./errors.ts";
 import type { RecordHead } from "./headers.ts";
 import { MemberDamage } from "./members.ts";
 import type { ArchiveRecord, HeaderField, RecordBlock } from "./record.ts";
+import { targetUriOf } from "./target-uri.ts";
 
 export const BLOCK_TRUNCATED = "content-length beyond end of data";
 class BlockTruncated extends MemberDamage {}
@@ -115,12 +116,13 @@ function recordOf(head: RecordHead, place: PendingPlace, block: RecordBlock): Ar
 }
 
 function warcRecord(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
+  const type = typeOf(head.fields);
   return {
     format: "warc",
     version: head.version,
-    type: typeOf(head.fields),
+    type,
     headers: head.fields,
-    targetUri: withoutBrackets(fieldOf(head.fields, "warc-target-uri")),
+    targetUri: targetUriOf(fieldOf(head.fields, "warc-target-uri"), type, head.fields),
     date: fieldOf(head.fields, "warc-date"),
     contentType: fieldOf(head.fields, "content-type"),
     place,
@@ -135,10 +137,6 @@ function typeOf(fields: readonly HeaderField[]): string {
   return stated?.toLowerCase() ?? "unknown";
 }
 
-function withoutBrackets(uri: string | undefined): string | undefined {
-  return uri?.startsWith("<") === true ? uri.slice(1).replace(/>$/, "") : uri;
-}
-
 /** ARC has no record types: the first record describes the file, and every other one is a response. */
 function arcRecord(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
   const uri = fieldOf(head.fields, "uri");
@@ -147,7 +145,7 @@ function arcRecord(head: RecordHead, place: PendingPlace, block: RecordBlock): A
     version: head.version,
     type: uri?.startsWith("filedesc:") === true ? "arc_header" : "response",
     headers: head.fields,
-    targetUri: uri,
+    targetUri: targetUriOf(uri, "response", head.fields),
     date: fieldOf(head.fields, "archive-date"),
     contentType: fieldOf(head.fields, "content-type"),
     place,

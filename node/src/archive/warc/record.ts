@@ -63,7 +63,7 @@ export interface ArchiveRecord {
   /** Lower case: `response`, `request`, `revisit`, `warcinfo`, …; ARC: `arc_header` or `response`. */
   readonly type: string;
   readonly headers: readonly HeaderField[];
-  /** Angle brackets of old writers removed; `undefined` when the record has none. */
+  /** See `targetUriOf`; `undefined` when the record has none. */
   readonly targetUri: string | undefined;
   /** As written: RFC 3339 in WARC, 14 digits in ARC. */
   readonly date: string | undefined;

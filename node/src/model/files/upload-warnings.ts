@@ -3,7 +3,7 @@
 /** The parts of the receipts of `archive/ingest` that can cause a warning. */
 interface FileReceipt {
   readonly damaged: readonly { readonly offset: number; readonly length: number; readonly reason: string }[];
-  readonly digests?: { readonly mismatched: number } | undefined;
+  readonly digests?: { readonly mismatched: number; readonly segments?: number } | undefined;
   readonly isMislisted?: true;
 }
 
@@ -35,7 +35,9 @@ export function warningsOf(receipt: FileReceipt | PackageReceipt): UploadWarning
   const all = isPackage ? packageWarnings(receipt) : fileWarnings(receipt);
   const warnings = all.slice(0, MAX_WARNINGS).map((text) => text.slice(0, MAX_WARNING_CHARS).replace(/\p{Cc}/gu, " "));
   if (all.length > MAX_WARNINGS) warnings.push(`and ${all.length - MAX_WARNINGS} more`);
-  const isReadable = (isPackage ? receipt.files : [receipt]).every(({ damaged }) => damaged.length === 0);
+  const isReadable = (isPackage ? receipt.files : [receipt]).every(
+    ({ damaged, digests }) => damaged.length === 0 && digests?.segments === undefined,
+  );
   return { isComplete: isReadable && (!isPackage || receipt.refused.length === 0), warnings };
 }
 
@@ -50,10 +52,13 @@ function packageWarnings({ files, refused, signature }: PackageReceipt): readonl
 function fileWarnings({ damaged, digests, isMislisted }: FileReceipt): readonly string[] {
   const [first] = damaged;
   const bytes = damaged.reduce((sum, { length }) => sum + length, 0);
-  const mismatched = digests?.mismatched ?? 0;
+  const { mismatched = 0, segments = 0 } = digests ?? {};
   return [
     ...(first === undefined ? [] : [`${bytes} bytes cannot be read, first at ${first.offset}: ${first.reason}`]),
     ...(mismatched === 0 ? [] : [`digests that do not match their records: ${mismatched}`]),
+    ...(segments === 0
+      ? []
+      : [`segments of records, whose captures are truncated because segments are not joined: ${segments}`]),
     ...(isMislisted ? [MISLISTED] : []),
   ];
 }

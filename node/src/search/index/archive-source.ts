@@ -35,6 +35,7 @@ import {
 } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import { epochSecondsOf, timestampOf } from "../../model/captures/timestamp.ts";
+import { truncationOf } from "../../model/captures/truncation.ts";
 import { holdsResults } from "../../model/crawls/site-search.ts";
 import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "./capture-body.ts";
 import { OriginalFiles } from "./original-files.ts";
@@ -277,7 +278,7 @@ async function payloadOf(
 ): Promise<SourcePayload> {
   const opened = await openPayload(record);
   const contentType = opened.http === undefined ? record.contentType : fieldOf(opened.http.headers, "content-type");
-  let isDamaged = fieldOf(record.headers, "warc-truncated") !== undefined;
+  let isDamaged = truncationOf(record.headers) !== undefined;
   const onDamage = (): void => {
     isDamaged = true;
   };

@@ -32,6 +32,7 @@ const DigestCountsSchema = Type.Object(
     unsupported: count("Digests with an unsupported algorithm"),
     chunked: count("Of the verified ones: payload digests of the body while it was still chunked"),
     block: count("Of the verified ones: payload digests of the whole block"),
+    segments: Type.Optional(count("Segments of records, whose payload digests cannot be checked")),
   },
   { description: "Result of checking the digests that the records declare" },
 );
