@@ -62,6 +62,18 @@ test("its archive files are stored byte for byte under their names, and a second
   await nothingIncoming(node.dataDir);
 });
 
+test("lists of files show the name under which their package was uploaded", async () => {
+  const { bytes, sha256 } = sampleFile({ name: "wacznamed", pages: 1 });
+  const wacz = await waczFile({ "inner.wacz": await waczFile({ "archive/data.warc.gz": bytes }) });
+  await archive.upload(wacz, "default", `?filename=${encodeURIComponent("<b> harbour.wacz")}`);
+  expect((await archive.get(`/api/v1/collections/default/warcs/${sha256}`)).json).toMatchObject({
+    filename: "data.warc.gz",
+    origin: { kind: "upload", package: "<b> harbour.wacz" },
+  });
+  const page = await fetch(`${node.webUrl}/_files?collection=default`);
+  expect(await page.text()).toContain("&lt;b&gt; harbour.wacz: data.warc.gz");
+});
+
 test("nested packages are all imported", async () => {
   const one = sampleFile({ name: "innerone", pages: 1 });
   const two = sampleFile({ name: "innertwo", pages: 1 });

@@ -97,7 +97,9 @@ export async function ingestPackage(
   request: IngestRequest,
   signal: AbortSignal,
 ): Promise<Unpacked> {
-  const taken = await unpack(deps, { outer, request, depth: 0, isSigned: false }, signal);
+  const { filename, origin } = request;
+  const packed = origin && filename !== undefined ? { ...request, origin: { ...origin, package: filename } } : request;
+  const taken = await unpack(deps, { outer, request: packed, depth: 0, isSigned: false }, signal);
   const [first] = taken.refused;
   if (taken.files.length === 0 && first !== undefined) throw first.error;
   return taken;

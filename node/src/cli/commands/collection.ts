@@ -85,6 +85,7 @@ export const COMMANDS: Commands = {
         ...columnsOf("captures", "state"),
         RECEIVED: "receivedAt",
         NAME: "filename",
+        PACKAGE: "package",
       });
       return show(files, table);
     },

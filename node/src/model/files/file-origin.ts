@@ -13,6 +13,7 @@ const TEXTS = [
   "archive",
   "original",
   "restoredFrom",
+  "package",
 ] as const;
 
 /** `file-origin-schema.ts` describes the members. */
@@ -25,6 +26,11 @@ export type FileOrigin = Readonly<
 /** @param author - empty if no name was given */
 export function uploadedBy(author: string): FileOrigin {
   return author === "" ? { kind: "upload" } : { kind: "upload", author };
+}
+
+/** The name of a file for people, after that of the WACZ file in which it came. */
+export function listedName(filename: string, origin: FileOrigin): string {
+  return origin.package === undefined ? filename : `${origin.package}: ${filename}`;
 }
 
 /** Keeps the members that this version knows. @returns `undefined` if it does not know the kind */

@@ -22,6 +22,7 @@ export const FileOriginSchema = Type.Object(
     restoredFrom: optionalText(
       "The node id of another archive whose backup added it. The other members are that archive's",
     ),
+    package: optionalText("The name of the WACZ file in which it came. Only for those who see the names of files"),
     via: Type.Optional(Type.Enum(ORIGIN_WAYS, { description: "Why it was copied from the peer" })),
   } satisfies Record<keyof FileOrigin, TSchema>,
   { description: "How the file came into the collection" },

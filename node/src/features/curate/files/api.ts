@@ -282,9 +282,10 @@ function blobReply(
   const caller = callerOf(request);
   const showsName = showsFileNames(access, caller, request.params.name);
   const { filename, reason, damaged, digests, ...rest } = blob;
+  const { package: packedIn, ...origin } = originFor(caller, blob.origin);
   return {
     ...rest,
-    origin: originFor(caller, blob.origin),
+    origin: { ...origin, ...(packedIn !== undefined && showsName && { package: packedIn }) },
     ...placeFor(caller, blob),
     damaged: [...damaged],
     ...(digests && { digests }),

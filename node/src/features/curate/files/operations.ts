@@ -74,7 +74,12 @@ export const FILE_OPERATIONS = {
     summary: "The files of a collection, newest first",
     input: Type.Object({ collection: CollectionName, limit: PAGING.limit, after: Type.Optional(ListCursor) }),
     output: Type.Object({
-      files: Type.Array(Type.Pick(BlobInfoSchema, ["hash", "filename", "size", "captures", "state", "receivedAt"])),
+      files: Type.Array(
+        Type.Object({
+          ...Type.Pick(BlobInfoSchema, ["hash", "filename", "size", "captures", "state", "receivedAt"]).properties,
+          package: BlobInfoSchema.properties.origin.properties.package,
+        }),
+      ),
       next: NEXT,
     }),
     role: "reader",
@@ -84,8 +89,8 @@ export const FILE_OPERATIONS = {
       const showsNames = showsFileNames(access, caller, collection);
       const page = await blobs.blobs(collection, { limit, after }, signal);
       if (page === undefined) throw new OperationError("BAD_PARAMETERS", { field: "/after", problem: "is no file" });
-      const files = page.blobs.map(({ hash, filename, size, captures, state, receivedAt }) => {
-        return { hash, filename: showsNames ? filename : undefined, size, captures, state, receivedAt };
+      const files = page.blobs.map(({ hash, filename, size, captures, state, receivedAt, origin }) => {
+        return { hash, ...(showsNames && { filename, package: origin?.package }), size, captures, state, receivedAt };
       });
       return { files, next: page.next };
     },

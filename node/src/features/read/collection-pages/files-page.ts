@@ -3,7 +3,7 @@
 import type { BlobInfo } from "../../../archive/archive.ts";
 import type { OmissionList } from "../../../archive/services/omission-service.ts";
 import type { HollowSummary } from "../../../archive/services/revisit-service.ts";
-import type { FileOrigin } from "../../../model/files/file-origin.ts";
+import { type FileOrigin, listedName } from "../../../model/files/file-origin.ts";
 import { joined, table } from "../../../web/ui/elements.ts";
 import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html } from "../../../web/ui/html.ts";
@@ -87,7 +87,7 @@ function fileRow(page: FilesPage, file: ListedFile, language: Language): Html {
     html`<a href="${tagsPath(name, { file: hash })}">${t.tags}</a>`,
     isManageable ? html`<a href="/withdraw?collection=${name}&amp;hash=${hash}">${t.withdraw}</a>` : undefined,
   ];
-  const label = filename ?? `${hash.slice(0, 16)}…`;
+  const label = listedName(filename ?? `${hash.slice(0, 16)}…`, file.origin);
   const link = html`<a href="/api/v1/collections/${name}/warcs/${hash}/content" download title="SHA-256 ${hash}">${label}</a>`;
   return html`<tr><td class="url">${file.isRestricted ? label : link}${tagList(name, file.tags, language)}</td>
 <td>${date(file.receivedAt)}<br><span class="facts">${file.inPlaceAt === undefined ? originText(file.origin, peerName, language) : t.origins.inPlace(file.inPlaceAt)}</span></td><td>${number(file.captures)}</td><td class="nowrap">${size(file.size)}</td>

@@ -2,7 +2,7 @@
 
 import type { BlobInfo } from "../../../../archive/archive.ts";
 import type { RemovedCopies } from "../../../../model/collections/effects.ts";
-import type { FileOrigin } from "../../../../model/files/file-origin.ts";
+import { type FileOrigin, listedName } from "../../../../model/files/file-origin.ts";
 import { catalog } from "../../../../web/ui/catalog.ts";
 import { formTokenField, joined, urlText } from "../../../../web/ui/elements.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
@@ -36,7 +36,7 @@ export function withdrawPage(
 ): string {
   const t = WITHDRAW_TEXTS[language];
   const { hash, filename = `${hash.slice(0, 16)}…` } = file;
-  const main = html`<h1>${t.file.heading(urlText(filename))}</h1>
+  const main = html`<h1>${t.file.heading(urlText(listedName(filename, origin)))}</h1>
 ${origin.kind === "unknown" ? undefined : html`<p class="facts">${originText(origin, peerName, language)}</p>`}
 ${effectsSection(effects, language)}
 <form class="fields" method="post" action="/withdraw">${formTokenField(formToken)}
