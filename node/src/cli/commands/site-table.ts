@@ -41,6 +41,7 @@ function reportText(report: OperationResult<"site-import">, isDryRun: boolean): 
     ),
     ...report.ignoredSheets.map((name) => `ignored sheet: ${name}`),
     `${report.added} added, ${report.changed} changed, ${report.unchanged} unchanged, ${report.invalid} invalid`,
+    ...(report.repeated ? [`skipped, because they only repeat another row: ${report.repeated}`] : []),
     ...(report.markedPrivate ? [`on trial, because the list marks them as private: ${report.markedPrivate}`] : []),
     ...(isDryRun ? ["This was a dry run: nothing was changed."] : []),
   ];

@@ -144,7 +144,7 @@ function* wordsOf(line: string): Generator<string, void> {
 }
 
 /** An address whose path has spaces: it is quoted, or what follows the space completes a file name. */
-function withSpaces(line: string): Found | undefined {
+export function withSpaces(line: string): Found | undefined {
   if (line.length > MAX_WORD_CHARS || !line.includes(" ")) return undefined;
   const isQuoted = CLOSERS[line.charAt(0)]?.includes(line.slice(-1)) === true;
   const text = isQuoted ? line.slice(1, -1).trim() : line;

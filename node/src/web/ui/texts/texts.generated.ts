@@ -4167,6 +4167,7 @@ export interface Texts {
       readonly cells: string;
       readonly frequencyHint: string;
       readonly previewAgain: string;
+      readonly repeated: (count: number) => string;
       readonly markedPrivate: (count: number) => string;
       readonly preview: string;
       readonly previewTitle: string;

@@ -84,7 +84,7 @@ export function importPreviewPage({ input, report, formToken }: ImportPreview, l
 ${encodingField({ encoding }, language, true)}<button class="minor">${t.previewAgain}</button></form>`;
   const page = (main: Html) => pageOf({ language, title: t.previewTitle, main, query: "" });
   if (typeof report === "string") return page(html`${heading}${notSavedNotice(report, language)}${choice}`);
-  const { added, changed, unchanged, invalid, markedPrivate } = report;
+  const { added, changed, unchanged, invalid, repeated, markedPrivate } = report;
   const resumed = report.rows.filter(({ changes }) =>
     changes.some(({ field, from }) => field === "frequency" && from === "never"),
   );
@@ -92,7 +92,7 @@ ${encodingField({ encoding }, language, true)}<button class="minor">${t.previewA
     added + changed === 0
       ? html`<b>${t.nothing}</b>`
       : html`<button>${invalid === 0 ? t.confirm : t.confirmValid}</button>`;
-  const main = html`${heading}${choice}<p><b>${t.counts(added, changed, unchanged)}</b> ${input.trial ? TRIAL_TEXTS[language].importEffect : t.effect}</p>
+  const main = html`${heading}${choice}<p><b>${t.counts(added, changed, unchanged)}</b> ${repeated && `${t.repeated(repeated)} `}${input.trial ? TRIAL_TEXTS[language].importEffect : t.effect}</p>
 ${markedPrivate && html`<p class="notice">${t.markedPrivate(markedPrivate)}</p>`}${resumed.length > 0 ? html`<p class="notice">${t.resumed(resumed.length)}</p>` : undefined}
 ${columnSummary(report, language)}${rowSection("invalid", report, language)}${singlePages(report, language)}
 <form method="post" enctype="multipart/form-data" action="${IMPORT_PATH}">${formTokenField(formToken)}${hiddenFields({ ...input, skipInvalid: invalid > 0 })}

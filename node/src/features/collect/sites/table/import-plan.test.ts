@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { effectOf, type SiteChange } from "../../../../archive/collections/site-changes.ts";
 import { addressOfSite, parseSite } from "../../../../contract/collections/site-address.ts";
-import type { SitePatch, SiteRecord } from "../../../../contract/collections/site-record.ts";
+import { type SitePatch, type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { urlTablesOf } from "../../../../platform/url-lists/spreadsheets.ts";
 import { csvLinesOf } from "./cells.ts";
 import { planImport } from "./import-plan.ts";
@@ -75,6 +75,8 @@ test.each([
   ["tbd,B,", "not a URL"],
   ["b.example c.example.org,B,", "one address"],
   ["b.example/club (old),B,", "has a space"],
+  ["b.example/a.pdf see b.pdf,B,", "has a space"],
+  ["b.example/club/ see rules.pdf,B,", "has a space"],
   ["https://ann:secret@b.example,B,", "password"],
   ["b.example,B,fortnightly", 'frequency: "fortnightly" is not one of'],
   ["b.example,B, the club,weekly", "more cells"],
@@ -82,6 +84,35 @@ test.each([
   const { rows, sites } = imported(`URL,Title,Frequency\na.example,A,\n${row}`);
   expect([rows[1]?.line, rows[1]?.problem, sites.length]).toEqual([3, expect.stringContaining(problem), 1]);
   expect(JSON.stringify(rows)).not.toContain("secret");
+});
+
+test.each([
+  ["the same row", "a.example,A,weekly,\na.example,A,weekly,", {}],
+  ["another spelling", "a.example,A,weekly,\nhttp://www.a.example/index.html,A,Weekly,", {}],
+  ["fewer values", "a.example,A,weekly,\na.example,,,", {}],
+  ["more values", "a.example,,,\na.example,A,weekly,", {}],
+  ["a private mark", "a.example,A,weekly,\na.example,A,weekly,private", { isOnTrial: true }],
+  ["no private mark", "a.example,A,weekly,private\na.example,A,weekly,", { isOnTrial: true }],
+])("of a site that is repeated with %s, the row that adds nothing is skipped", (_name, rows, more) => {
+  expect(imported(`URL,Title,Frequency,Access\n${rows}`)).toMatchObject({
+    ...{ added: 1, invalid: 0, unchanged: 0, repeated: 1 },
+    sites: [{ address: "a.example", title: "A", frequency: "weekly", ...more }],
+  });
+});
+
+test("a repeated row is invalid if each of the two has something of its own", () => {
+  expect(imported("URL,Title,Access\na.example,A,\na.example,,private")).toMatchObject({ added: 1, invalid: 1 });
+  const known = [recordOf("a.example", { title: "A" })];
+  expect(imported("URL,Title\na.example,B\na.example,A", known)).toMatchObject({ changed: 1, invalid: 1 });
+});
+
+test.each([
+  ["https://a.example/files/Annual Report 2020.pdf", "https://a.example/files/Annual%20Report%202020.pdf"],
+  ["a.example/Our Files/Plan (new).docx", "https://a.example/Our%20Files/Plan%20(new).docx"],
+  ["http://a.example/the choir.html?lang=de", "http://a.example/the%20choir.html?lang=de"],
+  ["a.example/a%20b/c.pdf (old)", undefined],
+])("the address %s", (typed, url) => {
+  expect(imported(`URL,Title\n${typed},A`).sites.map(startUrlOf)).toEqual(url === undefined ? [] : [url]);
 });
 
 test("a first row without an address is not taken for the header", () => {
@@ -155,9 +186,9 @@ test("refuses other files and long lists", () => {
 });
 
 test("rows have the numbers that a spreadsheet program shows", () => {
-  const { rows } = imported('URL;"Private\nnote"\r\na.example;"one\n\ntwo\n"\r\n;\r\nb.example;\r\nb.example;\r\n');
+  const { rows } = imported('URL;"Private\nnote"\r\na.example;"one\n\ntwo\n"\r\n;\r\nb.example;x\r\nb.example;y\r\n');
   expect(rows.map(({ line }) => line)).toEqual([2, 4, 5]);
-  expect(rows[2]?.problem).toBe("the same site as in line 4");
+  expect(rows[2]?.problem).toBe("the same site as in line 4, with other values");
 });
 
 test.each([

@@ -2,6 +2,7 @@
  * Plans the import of a spreadsheet into a collection's list of sites: whether each row adds a site, changes one, changes
  * nothing or is invalid. Pure.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { PlannedSite } from "../../../../archive/collections/site-records.ts";
 import { addressOfSite, type ParsedSite, parseSite } from "../../../../contract/collections/site-address.ts";
@@ -11,6 +12,7 @@ import { type Mark, marksOf } from "../../../../platform/url-lists/marks.ts";
 import type { UrlTable } from "../../../../platform/url-lists/spreadsheets.ts";
 import type { Row } from "../../../../platform/url-lists/tables.ts";
 import { entriesOfField, isUrl, printable, SKIP_REASONS } from "../../../../platform/url-lists/url-list.ts";
+import { withSpaces } from "../../../../platform/url-lists/urls-in-text.ts";
 import { unescapedCell } from "../../../../web/responses/csv.ts";
 import { MAX_CELL_CHARS } from "./cell-lengths.ts";
 import { type Cells, COLUMNS, type Column, cellsOf, headingOf, patchOf, siteUrlOf, type TypedPatch } from "./cells.ts";
@@ -36,6 +38,8 @@ type Place = Pick<ImportedRow, "sheet" | "line">;
 interface ReadRow {
   readonly place: Place;
   readonly typed: string;
+  readonly cells: Cells;
+  readonly marks: readonly Mark[];
   /** The change that the row makes to a site's record, or a message that says why the row is invalid. */
   readonly change: SiteChange | string;
 }
@@ -52,21 +56,22 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
   const used = tables
     .filter(({ urlColumn }) => urlColumn !== undefined)
     .map((table) => ({ table, columns: columnsOf(table) }));
-  const read = withoutRepetitions(
-    used.flatMap(({ table, columns }) =>
-      table.rows.map((row): ReadRow => {
-        const typed = row.cells[table.urlColumn ?? 0] ?? "";
-        const marks = columns.flatMap(({ at, markings }) => marksOf(markings, row.cells[at] ?? ""));
-        const change =
-          shiftProblem(row, table) ?? changeOf(typed, cellsIn(row, columns), known, { ...defaults, marks });
-        return {
-          place: { line: row.line, ...(used.length > 1 && { sheet: table.sheet }) },
-          typed: typed || row.text,
-          change,
-        };
-      }),
-    ),
+  const all = used.flatMap(({ table, columns }) =>
+    table.rows.map((row): ReadRow => {
+      const typed = row.cells[table.urlColumn ?? 0] ?? "";
+      const marks = columns.flatMap(({ at, markings }) => marksOf(markings, row.cells[at] ?? ""));
+      const cells = cellsIn(row, columns);
+      const change = shiftProblem(row, table) ?? changeOf(typed, cells, known, { ...defaults, marks });
+      return {
+        place: { line: row.line, ...(used.length > 1 && { sheet: table.sheet }) },
+        typed: typed || row.text,
+        cells,
+        marks,
+        change,
+      };
+    }),
   );
+  const read = withoutRepetitions(all);
   const wanted = read.flatMap(({ change }) => (typeof change === "string" ? [] : change));
   const effects = new Map(plan(wanted).map((effect, at) => [wanted[at], effect]));
   const rows = read.flatMap(({ place, typed, change }): ImportedRow | readonly never[] => {
@@ -89,6 +94,7 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
   const report: ImportReport = {
     ...{ added: count("added"), changed: count("changed"), invalid: count("invalid") },
     unchanged: read.length - rows.length,
+    ...(all.length > read.length && { repeated: all.length - read.length }),
     ...(markedPrivate > 0 && { markedPrivate }),
     columns: [...new Map(columns.map((column) => [JSON.stringify(column), column])).values()],
     ignoredSheets: tables.flatMap(({ sheet, urlColumn }) => (urlColumn === undefined && sheet !== "" ? sheet : [])),
@@ -124,7 +130,7 @@ function siteIn(cell: string): ParsedSite {
   const [first, second] = entriesOfField(cell);
   if (first === undefined || second !== undefined) return { problem: "use one address for each site" };
   if (!isUrl(first)) return { problem: SKIP_REASONS[first.reason] };
-  const hasRemark = /\s/.test(cell) && first.url.includes("%20");
+  const hasRemark = /\s/.test(cell) && first.url.includes("%20") && withSpaces(cell) === undefined;
   return hasRemark
     ? { problem: "the address has a space: remove the remark, or write the space as %20" }
     : parseSite(first.url);
@@ -160,16 +166,32 @@ function addition(patch: TypedPatch, { marks, ...defaults }: MarkedDefaults): Om
   return { set, ...((defaults.trial || marks.includes("private")) && { isOnTrial: true }) };
 }
 
+/** Of two rows of one site, leaves out one that adds nothing to the other. If each has something of its own, the later one is invalid. */
 function withoutRepetitions(rows: readonly ReadRow[]): readonly ReadRow[] {
-  const seen = new Map<string, Place>();
-  return rows.map((row) => {
-    if (typeof row.change === "string") return row;
+  const bySite = new Map<string, ReadRow>();
+  const kept = new Set<ReadRow>();
+  for (const row of rows) {
+    if (typeof row.change === "string") {
+      kept.add(row);
+      continue;
+    }
     const address = addressOfSite(row.change.site);
-    const first = seen.get(address);
-    if (first !== undefined) return { ...row, change: `the same site as in ${placeText(first)}` };
-    seen.set(address, row.place);
-    return row;
-  });
+    const first = bySite.get(address) ?? row;
+    if (first !== row && addsNothing(row, first)) continue;
+    if (first === row || addsNothing(first, row)) {
+      kept.delete(first);
+      kept.add(row);
+      bySite.set(address, row);
+    } else kept.add({ ...row, change: `the same site as in ${placeText(first.place)}, with other values` });
+  }
+  return [...kept];
+}
+
+function addsNothing({ cells, marks }: ReadRow, other: ReadRow): boolean {
+  const url = siteIn(other.typed).url ?? "";
+  const filled = Object.fromEntries(Object.entries(cells).filter(([, text]) => text !== ""));
+  const hasValues = isDeepStrictEqual(patchOf({ ...other.cells, ...filled }, {}, url), patchOf(other.cells, {}, url));
+  return hasValues && marks.every((mark) => other.marks.includes(mark));
 }
 
 /** Describes a row's planned effect for the report of the import. @returns `undefined` if the row changes nothing */

@@ -90,6 +90,7 @@ export const ImportReportSchema = Type.Object({
   changed: count("Sites with a new value"),
   unchanged: count("Sites that have these values already"),
   invalid: count("Rows that cannot be imported"),
+  repeated: Type.Optional(count("Rows that are skipped, because they add nothing to another row of their site")),
   markedPrivate: Type.Optional(count("New sites that go on trial, because the list marks them as private")),
   columns: Type.Array(
     Type.Object({
