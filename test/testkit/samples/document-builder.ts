@@ -18,6 +18,10 @@ export interface PdfSpec {
   readonly picture?: Uint8Array;
   /** A file that is pinned to each page, in place of `picture`. */
   readonly pinned?: Uint8Array;
+  /** The actions of links on each page, such as `/S /URI /URI (a.pdf)`. */
+  readonly links?: readonly string[];
+  /** The action of each chapter, in place of its destination. */
+  readonly chapterAction?: string;
   /** Replaces the content stream of the first page: deflate-compressed bytes. */
   readonly packedContent?: Uint8Array;
 }
@@ -44,6 +48,11 @@ const pinOf = (file: Uint8Array | undefined, object: number): string =>
     ? `/Annots [<< /Subtype /FileAttachment /Rect [0 0 9 9] /FS << /F (file) /EF << /F ${object} 0 R >> >> >>] `
     : "";
 
+const linksOf = (actions: readonly string[]): string =>
+  actions.length === 0
+    ? ""
+    : `/Annots [${actions.map((action) => `<< /Subtype /Link /Rect [0 0 9 9] /A << ${action} >> >>`).join(" ")}] `;
+
 export function pdfFile({
   pages,
   title,
@@ -52,6 +61,8 @@ export function pdfFile({
   pinned,
   picture = pinned ?? new Uint8Array(),
   packedContent,
+  links = [],
+  chapterAction,
 }: PdfSpec): Buffer {
   const objects: Buffer[] = [];
   const add = (...parts: readonly (string | Uint8Array)[]): number =>
@@ -70,11 +81,12 @@ export function pdfFile({
   add(`<< /Type /Outlines /Count ${chapters.length} /First 6 0 R /Last ${lastChapter} 0 R >>`);
   const info = add(title === undefined ? "<< >>" : `<< /Title ${literal(title)} >>`);
   const font = add("<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding >>");
+  const target = chapterAction === undefined ? `/Dest [${firstPage} 0 R /Fit]` : `/A << ${chapterAction} >>`;
   for (const [at, chapter] of chapters.entries()) {
     const next = at + 1 < chapters.length ? `/Next ${7 + at} 0 R` : "";
-    add(`<< /Title ${literal(chapter)} /Parent ${outline} 0 R ${next} /Dest [${firstPage} 0 R /Fit] >>`);
+    add(`<< /Title ${literal(chapter)} /Parent ${outline} 0 R ${next} ${target} >>`);
   }
-  const pin = pinOf(pinned, firstPage + pages.length * 2);
+  const pin = pinOf(pinned, firstPage + pages.length * 2) + linksOf(links);
   for (const [at, lines] of pages.entries()) {
     const number = firstPage + at * 2;
     add(

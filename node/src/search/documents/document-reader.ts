@@ -7,23 +7,29 @@
 import { anySignal } from "../../platform/lifecycle/any-signal.ts";
 import { unlessAborted } from "../../platform/lifecycle/unless-aborted.ts";
 import { isFaultOfInput, ThreadError } from "../../platform/threads/errors.ts";
-import { WorkerCalls } from "../../platform/threads/worker-calls.ts";
+import { THREAD_IDLE_MS, WorkerCalls } from "../../platform/threads/worker-calls.ts";
 import { DEFAULT_CAPS } from "../text/extraction-caps.ts";
 import type { DocumentText } from "./document-text.ts";
 import { DocumentError, omissionOf } from "./errors.ts";
+import type { DocumentLinks } from "./pdf-links.ts";
+
+interface ReadingInput {
+  readonly document: Uint8Array | string;
+  readonly bodyChars: number;
+  readonly headingChars: number;
+  readonly titleChars: number;
+  /** CPU time after which reading stops with the text found so far. */
+  readonly cpuMs: number;
+  /** Set to 1 before an extra step, in shared memory, which outlives the thread. Without it, no such step is taken. */
+  readonly extraFlag: Uint8Array | undefined;
+}
 
 export type DocumentCalls = {
-  readonly read: (input: {
-    readonly document: Uint8Array | string;
-    readonly bodyChars: number;
-    readonly headingChars: number;
-    readonly titleChars: number;
-    /** CPU time after which reading stops with the text found so far. */
-    readonly cpuMs: number;
-    /** Set to 1 before an extra step, in shared memory, which outlives the thread. Without it, no such step is taken. */
-    readonly extraFlag: Uint8Array | undefined;
-  }) => Promise<DocumentText>;
+  readonly read: (input: ReadingInput) => Promise<DocumentText>;
+  /** Only for a PDF. */
+  readonly links: (input: ReadingInput) => Promise<DocumentLinks>;
 };
+type ResultOf<N extends keyof DocumentCalls> = Awaited<ReturnType<DocumentCalls[N]>>;
 
 export interface DocumentLimits {
   readonly cpuMs: number;
@@ -45,22 +51,33 @@ export const DOCUMENT_LIMITS: DocumentLimits = {
 };
 const POLL_MS = 200;
 
-export interface DocumentReader {
+export interface DocumentReader<Result = DocumentText> {
   /**
    * @param document - its bytes, or the path of a file that has them
    * @throws {ThreadError} `STALLED`, `WORKER_UNSTARTED`: a later attempt may succeed
    * @throws {CodedError} why it has no text; or the signal's reason
    */
-  readonly read: (document: Uint8Array | string, signal: AbortSignal) => Promise<DocumentText>;
+  readonly read: (document: Uint8Array | string, signal: AbortSignal) => Promise<Result>;
   /** Terminates the thread. The next document starts a new one. */
   readonly end: () => Promise<void>;
 }
 
-export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): DocumentReader {
+export const createDocumentReader = (limits = DOCUMENT_LIMITS): DocumentReader => createReader("read", limits);
+
+/** A crawl may run for days after its last PDF, so the thread ends when it is idle. */
+export const createLinkReader = (): DocumentReader<DocumentLinks> =>
+  createReader("links", DOCUMENT_LIMITS, THREAD_IDLE_MS);
+
+function createReader<N extends keyof DocumentCalls>(
+  call: N,
+  limits: DocumentLimits,
+  idleMs?: number,
+): DocumentReader<ResultOf<N>> {
   const thread = new WorkerCalls<DocumentCalls>({
     url: new URL("./document.worker.ts", import.meta.url),
     name: "document reader",
     workerData: undefined,
+    idleMs,
     resourceLimits: { maxOldGenerationSizeMb: limits.memoryBytes / MIB },
   });
   let last: Promise<unknown> = Promise.resolve();
@@ -75,7 +92,7 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
     document: Uint8Array | string,
     signal: AbortSignal,
     extraFlag?: Uint8Array,
-  ): Promise<DocumentText> => {
+  ): Promise<ResultOf<N>> => {
     const { cpuMs, graceMs, waitMs, memoryBytes } = limits;
     const watched = new AbortController();
     const watch = watchMemory(thread, memoryBytes, (error) => watched.abort(error));
@@ -83,7 +100,7 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
     try {
       const input = { document, bodyChars, headingChars, titleChars, cpuMs, extraFlag };
       const ended = anySignal([signal, watched.signal]);
-      return await thread.callWithin("read", input, { cpuMs: cpuMs + graceMs, waitMs }, ended);
+      return await thread.callWithin(call, input, { cpuMs: cpuMs + graceMs, waitMs }, ended);
     } catch (error) {
       // A library that has reached a limit may be left in any state.
       if (endsThread(error)) await end();
@@ -93,7 +110,7 @@ export function createDocumentReader(limits: DocumentLimits = DOCUMENT_LIMITS): 
       clearInterval(watch);
     }
   };
-  const read = async (document: Uint8Array | string, signal: AbortSignal): Promise<DocumentText> => {
+  const read = async (document: Uint8Array | string, signal: AbortSignal): Promise<ResultOf<N>> => {
     const wasUsed = isUsed;
     const extraFlag = new Uint8Array(new SharedArrayBuffer(1));
     try {

@@ -4,16 +4,22 @@ import { threadMain } from "../../platform/threads/this-thread.ts";
 import { handleCalls } from "../../platform/threads/worker-calls.ts";
 import { threadCpuMs } from "../index/thread-time.ts";
 import type { DocumentCalls } from "./document-reader.ts";
+import { pdfLinks } from "./pdf-links.ts";
 import { readDocument } from "./read-document.ts";
 
+function lateAfter(cpuMs: number): () => boolean {
+  const endMs = threadCpuMs() + cpuMs;
+  return () => threadCpuMs() > endMs;
+}
+
 const calls: DocumentCalls = {
-  read: ({ document, cpuMs: allowedMs, extraFlag, ...caps }) => {
-    const endMs = threadCpuMs() + allowedMs;
+  links: ({ document, cpuMs }) => pdfLinks(document, lateAfter(cpuMs)),
+  read: ({ document, cpuMs, extraFlag, ...caps }) => {
     const admitExtra = (): boolean => {
       if (extraFlag !== undefined) Atomics.store(extraFlag, 0, 1);
       return extraFlag !== undefined;
     };
-    return readDocument(document, { ...caps, admitExtra, isLate: () => threadCpuMs() > endMs });
+    return readDocument(document, { ...caps, admitExtra, isLate: lateAfter(cpuMs) });
   },
 };
 

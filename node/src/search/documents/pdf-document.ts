@@ -1,10 +1,14 @@
-/** An open PDF: its pages, properties, table of contents, comments, form fields and attached files. */
+/** An open PDF: its pages, properties, table of contents, links, comments, form fields and attached files. */
+import { readSync } from "node:fs";
+import type { FileHandle } from "node:fs/promises";
 import { encrypted } from "./errors.ts";
 import { Pdfium } from "./pdfium.ts";
 
 /** `FPDF_ERR_PASSWORD` and `FPDF_ERR_SECURITY`. */
 const LOCKED = new Set([4, 5]);
 const ANNOTATION = { link: 2, popup: 16, file: 17, widget: 20 } as const;
+/** Far longer than any book. */
+export const MAX_PAGES = 10_000;
 /** The library keeps what it has read, pictures too, until the document is closed. */
 const REOPEN_AFTER_BYTES = 32 * 1_024 * 1_024;
 
@@ -12,6 +16,15 @@ export interface PdfSource {
   readonly sizeBytes: number;
   /** @returns the number of bytes read */
   readonly read: (into: Buffer, position: number) => number;
+}
+
+export function sourceOfBytes({ buffer, byteOffset, length }: Uint8Array): PdfSource {
+  const bytes = Buffer.from(buffer, byteOffset, length);
+  return { sizeBytes: length, read: (into, at) => bytes.copy(into, 0, at) };
+}
+
+export async function sourceOfFile(file: FileHandle): Promise<PdfSource> {
+  return { sizeBytes: (await file.stat()).size, read: (into, position) => readSync(file.fd, into, { position }) };
 }
 
 /** Needs no closing: its memory is collected with it. */
@@ -55,21 +68,33 @@ export class PdfDocument {
   }
 
   headings(maxChars: number): string {
-    const api = this.#api;
-    const waiting = [api.FPDFBookmark_GetFirstChild(this.#handle, 0)];
-    // Chapters may form a cycle.
-    const seen = new Set([0]);
     let headings = "";
-    for (let chapter = waiting.pop(); chapter !== undefined && headings.length < maxChars; chapter = waiting.pop()) {
-      if (seen.has(chapter)) continue;
-      seen.add(chapter);
-      headings += `${this.pdfium.string(api.FPDFBookmark_GetTitle, chapter)}\n`;
-      waiting.push(
-        api.FPDFBookmark_GetNextSibling(this.#handle, chapter),
-        api.FPDFBookmark_GetFirstChild(this.#handle, chapter),
-      );
+    for (const chapter of this.#chapters()) {
+      if (headings.length >= maxChars) break;
+      headings += `${this.pdfium.string(this.#api.FPDFBookmark_GetTitle, chapter)}\n`;
     }
     return headings.slice(0, maxChars).trim();
+  }
+
+  /** @param add - receives the address of each chapter, which is empty for one within the document */
+  readChapterLinks(add: (link: string) => void): void {
+    for (const chapter of this.#chapters()) add(this.#addressOf(this.#api.FPDFBookmark_GetAction(chapter)));
+  }
+
+  /** The same for the links of a page, and the addresses in its text. */
+  readLinks(page: number, add: (link: string) => void): void {
+    const [api, { pdfium }] = [this.#api, this];
+    const [position, link] = [pdfium.out, pdfium.out + 4];
+    pdfium.bytes.writeInt32LE(0, position);
+    while (api.FPDFLink_Enumerate(page, position, link) !== 0)
+      add(this.#addressOf(api.FPDFLink_GetAction(pdfium.bytes.readUInt32LE(link))));
+    const text = api.FPDFText_LoadPage(page);
+    const printed = api.FPDFLink_LoadWebLinks(text);
+    // This function counts characters instead of bytes.
+    const urlOf = (at = 0, to = 0, size = 0) => 2 * api.FPDFLink_GetURL(printed, at, to, size / 2);
+    for (let at = 0, count = api.FPDFLink_CountWebLinks(printed); at < count; at += 1) add(pdfium.string(urlOf, at));
+    api.FPDFLink_CloseWebLinks(printed);
+    api.FPDFText_ClosePage(text);
   }
 
   /**
@@ -106,6 +131,27 @@ export class PdfDocument {
     const content = new Uint8Array(pdfium.bytes.subarray(address, address + size));
     this.#api.free(address);
     return content;
+  }
+
+  *#chapters(): Generator<number, void> {
+    const api = this.#api;
+    const waiting = [api.FPDFBookmark_GetFirstChild(this.#handle, 0)];
+    // Chapters may form a cycle.
+    const seen = new Set([0]);
+    for (let chapter = waiting.pop(); chapter !== undefined; chapter = waiting.pop()) {
+      if (seen.has(chapter)) continue;
+      seen.add(chapter);
+      yield chapter;
+      waiting.push(
+        api.FPDFBookmark_GetNextSibling(this.#handle, chapter),
+        api.FPDFBookmark_GetFirstChild(this.#handle, chapter),
+      );
+    }
+  }
+
+  #addressOf(action: number): string {
+    const uri = this.pdfium.byteString(this.#api.FPDFAction_GetURIPath, this.#handle, action);
+    return uri || this.pdfium.byteString(this.#api.FPDFAction_GetFilePath, action);
   }
 
   #entry(annotation: number, key: string): string {

@@ -3,18 +3,14 @@
  * first page. Headings come from the table of contents. Comments, filled forms and attached documents are read too.
  */
 import { hash } from "node:crypto";
-import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import type { DocumentDraft } from "./document-draft.ts";
 import { type DocumentProperties, usefulTitle } from "./document-text.ts";
 import { DocumentError, omissionOf } from "./errors.ts";
-import { PdfDocument, type PdfSource } from "./pdf-document.ts";
+import { MAX_PAGES, PdfDocument, type PdfSource, sourceOfBytes, sourceOfFile } from "./pdf-document.ts";
 import { largestLetters, pageText } from "./pdf-layout.ts";
 import { runsOf } from "./pdf-runs.ts";
 import { hasOwnText, isPicture } from "./pdf-scans.ts";
-
-/** Far longer than any book. */
-const MAX_PAGES = 10_000;
 
 /**
  * @param document - its bytes, or the path of a file, of which only the needed parts are read
@@ -26,14 +22,12 @@ export async function pdfText(document: Uint8Array | string, draft: DocumentDraf
     return openInMemory(bytes, draft).read();
   }
   await using file = await open(document);
-  const read: PdfSource["read"] = (into, position) => readSync(file.fd, into, { position });
-  return await new PdfReading({ sizeBytes: (await file.stat()).size, read }, draft).read();
+  return await new PdfReading(await sourceOfFile(file), draft).read();
 }
 
 /** Crawlers cut long files. The library finds the objects that are left, if a trailer names the catalog. */
 function openInMemory(file: Buffer, draft: DocumentDraft): PdfReading {
-  const reading = (bytes: Buffer) =>
-    new PdfReading({ sizeBytes: bytes.length, read: (into, at) => bytes.copy(into, 0, at) }, draft);
+  const reading = (bytes: Buffer) => new PdfReading(sourceOfBytes(bytes), draft);
   try {
     return reading(file);
   } catch (error) {

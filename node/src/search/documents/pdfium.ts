@@ -28,7 +28,9 @@ type FunctionName =
   | `FPDFPageObj${"_GetType" | "_GetMatrix" | "_CountMarks" | "_GetMark" | "Mark_GetParamValueType"}`
   | `FPDFFormObj_${"CountObjects" | "GetObject"}`
   | `FPDFAnnot_Get${"Subtype" | "StringValue" | "FileAttachment" | "FormFieldValue" | "OptionCount" | "OptionLabel"}`
-  | `FPDFBookmark_Get${"FirstChild" | "NextSibling" | "Title"}`
+  | `FPDFBookmark_Get${"FirstChild" | "NextSibling" | "Title" | "Action"}`
+  | `FPDFAction_Get${"URIPath" | "FilePath"}`
+  | `FPDFLink_${"Enumerate" | "GetAction" | "LoadWebLinks" | "CountWebLinks" | "GetURL" | "CloseWebLinks"}`
   | `FPDFDoc_GetAttachment${"" | "Count"}`
   | `FPDFDOC_${"Init" | "Exit"}FormFillEnvironment`
   | "FPDFAnnot_IsOptionSelected"
@@ -128,11 +130,21 @@ export class Pdfium {
 
   /** Calls a function whose last two parameters are a buffer for UTF-16 and its size. */
   string(get: Call, ...args: number[]): string {
+    return this.#text("utf16le", get, args);
+  }
+
+  /** The same for UTF-8. */
+  byteString(get: Call, ...args: number[]): string {
+    return this.#text("utf8", get, args);
+  }
+
+  #text(encoding: "utf16le" | "utf8", get: Call, args: readonly number[]): string {
     const size = get(...args, 0, 0);
-    if (size <= 2) return "";
+    const length = size - (encoding === "utf8" ? 1 : 2);
+    if (length <= 0) return "";
     const address = this.api.malloc(size);
     get(...args, address, size);
-    const text = this.bytes.toString("utf16le", address, address + Math.min(size - 2, MAX_STRING_BYTES));
+    const text = this.bytes.toString(encoding, address, address + Math.min(length, MAX_STRING_BYTES));
     this.api.free(address);
     return text;
   }

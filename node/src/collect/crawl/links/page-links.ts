@@ -254,7 +254,7 @@ function readResource(page: FetchedPage, format: ResourceFormat, { source }: Tar
   return referencesOf(format, { url: page.url, text, date: page.date, policy: policyHeaderOf(page), source });
 }
 
-function documentLinks(
+export function documentLinks(
   { url }: FetchedPage,
   { embedded, pages = [], omissions, source, origin }: References,
   target: Target,
@@ -439,7 +439,7 @@ async function formatOf(page: FetchedPage): Promise<Format | undefined> {
   return format === "none" ? undefined : format;
 }
 
-async function headOf(page: FetchedPage): Promise<string> {
+export async function headOf(page: FetchedPage): Promise<string> {
   for await (const part of decodedParts(page, MAX_TEXT_BYTES)) {
     const bytes = part.subarray(0, HEAD_BYTES);
     return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);

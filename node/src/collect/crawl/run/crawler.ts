@@ -131,6 +131,7 @@ export class Crawler {
     this.#lifetime.abort(new DOMException("the node is stopping", "AbortError"));
     await Promise.all([...this.#crawls.values()].flatMap(({ running }) => running?.ended ?? []));
     for (const { frontier } of this.#crawls.values()) frontier.close();
+    await this.#reader.pdfs.close();
   }
 
   /** Peers never crawl a site that is reported as done, so its records must not stay in an open file. */

@@ -195,7 +195,12 @@ export class PageCaptures {
     if (page === undefined) return;
     this.#arrived.add(target);
     if (isBusy(page) && !isLastAttempt(target)) throw busy(page);
-    const found = await this.#parts.reader.read(page, target, this.#following(target));
+    const [{ reader }, following] = [this.#parts, this.#following(target)];
+    const found = await reader.pdfs.addTo(
+      await reader.read(page, target, following),
+      { page, target, following },
+      signal,
+    );
     if (found.isMissing) {
       this.#parts.records.settle(target, "absent", { bytes: page.body.size, omissions: missingList(target) });
       return;
