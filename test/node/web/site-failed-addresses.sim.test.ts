@@ -14,7 +14,8 @@ test("each run lists the errors of its own site, without withdrawn pages", {
   await using cleanUp = new AsyncDisposableStack();
   let menu = ["ann-smith", "gone", "staff"];
   const website = await startWebsite((path) => {
-    if (/^\/club2?\/$/.test(path)) return `<title>Club</title><p>${prose(path)}</p>${links(menu, path)}`;
+    if (/^\/club2?\/$/.test(path))
+      return `<title>Club</title><p>${prose(path)}</p>${links(menu, path)}<img src="/moss.png">`;
     return path.endsWith("/staff") ? answer(403) : undefined;
   });
   const origin = cleanUp.use(website).url;
@@ -42,6 +43,10 @@ test("each run lists the errors of its own site, without withdrawn pages", {
   const [second, first] = await listed();
   expect(first).toEqual(["/club/ann-smith 404", "/club/gone 404", "/club/staff 403"]);
   expect([second?.length, second?.[0], second?.[1]]).toEqual([20, "/club/ann-smith 404", "/club/page-a 404"]);
+
+  const checks = /href="(\/checks[^"]+)">Missing resources/.exec(await page())?.[1]?.replace("&amp;", "&") ?? "";
+  const checked = (await staff.get(checks)).text;
+  expect([checked.includes(`>${origin}/club/</a>`), checked.includes("/club2/")]).toEqual([true, false]);
 
   await run(`withdraw-page ${origin}/club/ann-smith --collection default --reason privacy`);
   expect(await page()).not.toContain("ann-smith");

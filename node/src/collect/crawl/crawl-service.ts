@@ -153,7 +153,7 @@ export const RunFiguresSchema = Type.Object({
   pages: count("Pages fetched, without their resources"),
   bytes: count("Bytes received"),
   excluded: count("URLs that robots.txt or the settings exclude"),
-  failed: count("URLs that could not be fetched"),
+  failed: count("URLs that could not be fetched, and resources with an error status"),
   seeds: Type.Optional(count("Seeds of the run")),
   sitesLeft: Type.Optional(count("Sites of a shared crawl that no node has stored yet")),
   trouble: optionalText("Why the browser last failed to render a page"),

@@ -21,7 +21,7 @@ import type { CrawlProgress } from "../crawl/run/crawl-calls.ts";
  * The name of a site's crawl. It is the same for all runs, so that a run can refer to the content that earlier ones stored. The
  * dots keep it from colliding with the name of a crawl that a user has configured.
  */
-const siteCrawlName = ({ collection, address }: SiteRecord): string =>
+export const siteCrawlName = ({ collection, address }: SiteRecord): string =>
   `site.${address.replace(/[^a-z0-9]+/g, "_").slice(0, 40)}.${hash("sha256", `${collection}/${address}`).slice(0, 16)}`;
 
 const BY_CRAWL = new WeakMap<readonly SiteRecord[], ReadonlyMap<string, SiteRecord>>();

@@ -37,7 +37,10 @@ export const CampaignSiteSchema = Type.Object({
   browser: Type.Boolean({ description: "It needs a browser." }),
   pages: Count,
   bytes: Count,
-  failed: Type.Integer({ minimum: 0, description: "URLs that could not be fetched." }),
+  failed: Type.Integer({
+    minimum: 0,
+    description: "URLs that could not be fetched, and resources with an error status.",
+  }),
   problems: Problems,
   refusal: Type.Optional(Type.Enum(SITE_REFUSALS)),
   detail: Type.Optional(
@@ -68,7 +71,10 @@ export const CampaignTotalsSchema = Type.Object({
   refused: Count,
   pages: Count,
   bytes: Count,
-  failed: Type.Integer({ minimum: 0, description: "URLs that could not be fetched." }),
+  failed: Type.Integer({
+    minimum: 0,
+    description: "URLs that could not be fetched, and resources with an error status.",
+  }),
   problems: Problems,
 });
 export type CampaignTotals = Static<typeof CampaignTotalsSchema>;

@@ -110,12 +110,14 @@ export const isCutShort = (run: EndedRun): boolean => needsBudget(run) || contin
 
 interface ReportedProblems {
   readonly problems: readonly { readonly kind: string; readonly count: number }[];
+  readonly resourceErrors?: number;
 }
 
 /** How many URLs with a problem a retry would fetch. */
 export function retriedCount(report: ReportedProblems | undefined, retry: Exclude<RetryKind, "cut-short">): number {
   const kinds: readonly string[] = retry === "browser" ? BROWSER_PROBLEMS : FAILURES;
-  return (report?.problems ?? []).reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), 0);
+  const resources = retry === "browser" ? 0 : (report?.resourceErrors ?? 0);
+  return (report?.problems ?? []).reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), resources);
 }
 
 /** How many ended runs of a crawl are remembered. */

@@ -11,6 +11,7 @@ import { factsOf } from "./problem-facts.ts";
 import { IS_START } from "./queue-order.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
+import { countResourceErrors } from "./site-findings.ts";
 import { type FetchResult, type QueuedTarget, seedTarget } from "./targets.ts";
 import { type UrlTotals, urlTotals } from "./url-totals.ts";
 
@@ -113,7 +114,8 @@ export class OrderedSites {
   }
 
   totalsOf(site: string): UrlTotals & Pick<SiteProgress, "failed" | "problems" | "connection"> {
-    const failed = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
+    const unfetched = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
+    const failed = Number(unfetched?.["urls"]) + countResourceErrors(this.#database, ["site", site]);
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
     const count = (which: string) => countIncomplete(this.#database, "site", site, which);
@@ -125,7 +127,7 @@ export class OrderedSites {
       ...(queueFull > 0 && { "queue-full": queueFull }),
     };
     const connection = totals.result === "unreachable" ? this.#connectionOf(site) : undefined;
-    return { ...totals, problems, failed: Number(failed?.["urls"]), ...(connection !== undefined && { connection }) };
+    return { ...totals, problems, failed, ...(connection !== undefined && { connection }) };
   }
 
   /** Reads the seed whose `detail` the totals show. */

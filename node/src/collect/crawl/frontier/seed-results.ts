@@ -85,7 +85,7 @@ function* currentResults(database: DatabaseSync, after: number): Generator<SeedR
 
 function resultOf(database: DatabaseSync, id: number, url: string): SeedResult {
   const totals = urlTotals(database, "seed", id);
-  const errors = countResourceErrors(database, id);
+  const errors = countResourceErrors(database, ["seed", id]);
   const end = startPageOf(database, id)?.url ?? url;
   const isElsewhere = plainHost(new URL(end).hostname) !== plainHost(new URL(url).hostname);
   const usedBrowser = prepared(database, "SELECT 1 FROM urls WHERE seed = ? AND browser = 1").get(id) !== undefined;

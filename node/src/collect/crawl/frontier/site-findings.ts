@@ -95,12 +95,15 @@ export function startPageOf(database: DatabaseSync, seed: number): StartPage | u
 }
 
 /**
- * Counts the resources, such as images, that were reached from one start URL and got an HTTP status of 400 or more. They need
- * their own count, because the crawl's report lists an error status as a problem only for pages.
+ * Counts the resources, such as images, that got an HTTP status of 400 or more. They need their own count, because an error
+ * status is stored as a problem only for pages.
+ *
+ * @param of - only those that were reached from one start URL, or belong to one site
  */
-export function countResourceErrors(database: DatabaseSync, seed: number): number {
-  const count = `SELECT count(*) AS n FROM urls WHERE seed = ? AND ${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
-  return Number(prepared(database, count).get(seed)?.["n"]);
+export function countResourceErrors(database: DatabaseSync, of?: readonly ["seed" | "site", number | string]): number {
+  const count = `SELECT count(*) AS n FROM urls
+    WHERE ${of ? `${of[0]} = ? AND ` : ""}${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
+  return Number(prepared(database, count).get(...(of?.slice(1) ?? []))?.["n"]);
 }
 
 function countsOf(database: DatabaseSync, host: string): SiteCounts {

@@ -44,7 +44,7 @@ export const OMISSION_TEXTS = {
   "list-entries": "sitemap, feed or robots.txt with too many entries",
   "list-unread": "sitemap or feed that is missing, damaged or too large",
   "page-links": "page or style sheet with too many links",
-  "page-unread": "page or style sheet that is too large or too deeply nested to be read to its end",
+  "page-unread": "page, style sheet or PDF that could not be read to its end",
   "long-url": "document with links that are too long",
   nesting: "frame, style sheet or sitemap index that is nested too deeply",
   stream: "stream or IIIF image that is live, too large, or has parts whose URLs are unknown",
@@ -133,7 +133,13 @@ export type SeedsWithoutPage = Static<typeof SeedsWithoutPageSchema>;
 
 export const CrawlReportSchema = Type.Object({
   captured: Type.Integer({ minimum: 0, description: "Pages that were captured, excluding those with a problem." }),
-  failed: Type.Integer({ minimum: 0, description: "URLs that could not be fetched." }),
+  failed: Type.Integer({
+    minimum: 0,
+    description: "URLs that could not be fetched, and resources with an error status.",
+  }),
+  resourceErrors: Type.Optional(
+    Type.Integer({ minimum: 0, description: "Resources with an error status. Absent if there are none." }),
+  ),
   excluded: Type.Integer({
     minimum: 0,
     description: "URLs that robots.txt, a pattern or a limit of the crawl excludes.",
@@ -235,12 +241,17 @@ export interface ReportLine {
 }
 
 /** The human-readable report, most frequent problems first. */
-export function reportLines({ problems, traps, omissions = [] }: CrawlReport): readonly ReportLine[] {
+export function reportLines({ problems, resourceErrors, traps, omissions = [] }: CrawlReport): readonly ReportLine[] {
   return [
     ...problems.map(({ kind, count, examples }) => ({
       text: `${count} × ${PROBLEM_TEXTS[kind]}`,
       example: examples[0]?.url,
       detail: examples[0]?.detail,
+    })),
+    ...(resourceErrors ? [resourceErrors] : []).map((count) => ({
+      text: `${count} × picture, style or other resource with an error status`,
+      example: undefined,
+      detail: undefined,
     })),
     ...omissions.map(({ kind, documents, links, example, detail }) => ({
       text: `${documents} × ${OMISSION_TEXTS[kind]}`,

@@ -19,6 +19,8 @@ export interface CheckedPage extends PageRef {
 export interface WaitingPage extends CheckedPage {
   /** A user asked for the check: it is opened in a browser even without a screenshot, and all its controls are tried. */
   readonly isThorough?: boolean;
+  /** It is checked again only if the number of its missing resources has changed. */
+  readonly isRecount?: boolean;
 }
 
 /** What was seen of a page in the browser. */

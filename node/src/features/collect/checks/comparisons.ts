@@ -287,7 +287,22 @@ export class Comparisons implements Component {
       const checked = { collection, crawl, ...page };
       this.#waiting.set(pageKey(checked), checked);
     }
+    await this.#queueRecounts(collection, crawl);
     if (this.#waiting.size > 0) this.#workSoon(BUSY_MS);
+  }
+
+  /**
+   * A new file may have what pages of earlier files lacked, as after a retry. Only the latest capture of each page is counted again.
+   *
+   * @param writer - the crawl of the file; absent for fetched resources, which the pages of any crawl may need
+   */
+  async #queueRecounts(collection: string, writer: string | undefined): Promise<void> {
+    const results = (await this.list([collection], writer)).toSorted((a, b) => a.timestamp.localeCompare(b.timestamp));
+    for (const { url, timestamp, crawl, viewedAt, missing } of new Map(results.map((one) => [one.url, one])).values()) {
+      const page = { collection, url, timestamp, crawl, viewedAt };
+      if (missing === 0 || this.isWaiting(page) || this.#waiting.size >= MAX_WAITING) continue;
+      this.#waiting.set(pageKey(page), { ...page, isRecount: true });
+    }
   }
 
   async #queueFailed(): Promise<void> {
@@ -361,13 +376,16 @@ export class Comparisons implements Component {
   }
 
   /** @returns false if the page has to wait for a browser */
-  async #comparePage({ isThorough = false, ...page }: WaitingPage, parts: ComparingParts): Promise<boolean> {
+  async #comparePage({ isThorough = false, isRecount, ...page }: WaitingPage, parts: ComparingParts): Promise<boolean> {
     const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(PAGE_MS)]);
     const { missingResources } = this.#parts.services;
     const about = { ...page, missing: 0, comparedAt: new Date().toISOString() };
     try {
+      const before = isRecount ? await this.#store.of(page) : undefined;
+      const now = before && (await this.missingResources.of(localView(page.collection), page, signal));
+      if (before !== undefined && now?.missing.length === before.missing) return true;
       const picture = await this.#recorded(page, "view", signal);
-      const needsBrowser = picture !== undefined || isThorough;
+      const needsBrowser = picture !== undefined || isThorough || before?.mode !== undefined;
       const permit = needsBrowser ? parts.browser() : undefined;
       if (needsBrowser && permit === undefined) return false;
       const { preview, requests, ...seen } =

@@ -189,6 +189,7 @@ function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], lang
     ...(report?.problems ?? []).map(
       ({ kind, count, examples }) => html`<li>${t.problems[kind]}: ${number(count)}${example(examples[0]?.url)}</li>`,
     ),
+    ...(report?.resourceErrors ? [html`<li>${t.results.resourceError}: ${number(report.resourceErrors)}</li>`] : []),
     ...(report?.omissions ?? [])
       .filter(({ kind, links }) => links > 0 || !causes.some((cause) => cause.kind === kind))
       .map(

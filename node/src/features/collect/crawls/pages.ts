@@ -131,7 +131,7 @@ export function figures(crawl: CrawlStatus, language: Language): readonly string
   const t = CRAWL_TEXTS[language];
   const { pages, bytes, failed, excluded } = crawl;
   if (!hasStarted(crawl)) return [];
-  // A response such as a 404 was fetched, so `failed` does not count it. A retry includes it.
+  // A page with a status such as 404 was fetched, so `failed` does not count it. A retry includes it.
   const errors = retriedCount(crawl.report, "failures") - failed;
   return [
     ...(crawl.seeds !== undefined && crawl.seeds !== 1 ? [t.seeds(crawl.seeds)] : []),

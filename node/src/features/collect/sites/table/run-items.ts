@@ -1,5 +1,7 @@
 /** Renders what the recent crawls of a site have captured: their counts, their failed addresses and links to the captures. Pure. */
+
 import type { FailedAddress } from "../../../../collect/site-care/failed-addresses.ts";
+import { siteCrawlName } from "../../../../collect/site-care/site-crawl.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import type { SiteRun } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
@@ -7,9 +9,10 @@ import { FORMATS } from "../../../../web/ui/formats.ts";
 import { type Html, html } from "../../../../web/ui/html.ts";
 import type { Language } from "../../../../web/ui/language.ts";
 import { pageOf } from "../../../../web/ui/layout.ts";
-import { pagePath } from "../../../../web/ui/paths.ts";
+import { checksPath, pagePath } from "../../../../web/ui/paths.ts";
 import { notesPath } from "../../../read/site-list/paths.ts";
 import { shownAddress } from "../../../read/site-list/site-items.ts";
+import { CRAWL_TEXTS } from "../../crawls/pages.ts";
 import { TRIAL_TEXTS } from "../../trials/trial-items.ts";
 import { evidenceOf } from "../care/evidence-items.ts";
 import { aboutSite, COMPARISON_PATH } from "./paths.ts";
@@ -67,6 +70,8 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
   const capture = captured
     ? html`<a href="${pagePath(collection, captured, startUrlOf(record))}">${t.open}</a>`
     : html`<span class="facts">${t.noCapture}</span>`;
+  const lacking = run.failedResources + run.missingResources;
+  const missing = html`<a href="${checksPath("all", siteCrawlName(record))}">${CRAWL_TEXTS[language].crawl.missing}</a>`;
   const traps = (run.traps ?? []).map(
     ({ form, fetched, skipped }) =>
       html`<p class="facts site-evidence">${t.trap(skipped, fetched)} <code>${form}</code></p>`,
@@ -75,7 +80,7 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
     ({ url, status, timestamp }) =>
       html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a> (${status})</li>`,
   );
-  return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}</p>
-<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, run.failedResources + run.missingResources)}</p>${traps}
+  return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}${lacking > 0 ? missing : undefined}</p>
+<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, lacking)}</p>${traps}
 ${failures.length === 0 ? undefined : html`<details><summary>${t.failed}</summary><ul>${failures}</ul></details>`}</li>`;
 }

@@ -1,0 +1,44 @@
+/**
+ * A crawl counts the resources that it did not get, and counts again after a retry.
+ *
+ * @module-tag system
+ */
+import { expect, test } from "vitest";
+import { runNodeCommand } from "../../testkit/clients/node-command.ts";
+import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
+import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
+
+const WAIT = { timeout: 40_000, interval: 250 };
+
+test("three failed pictures count as three, and as none after a successful retry", async () => {
+  let isRepaired = false;
+  const picture =
+    (status: number): SiteHandler =>
+    (request, response) => {
+      if (status === 0 && !isRepaired) request.socket.destroy();
+      else response.writeHead(isRepaired ? 200 : status, { "content-type": "image/png" }).end(request.url);
+    };
+  await using site = await startWebsite({
+    "/": '<title>Moss</title><link rel="icon" href="/favicon.ico"><p>Moss grows.</p><img src="/1.png"><img src="/2.png"><img src="/3.png">',
+    "/1.png": picture(404),
+    "/2.png": picture(500),
+    "/3.png": picture(0),
+  });
+  await using stack = new AsyncDisposableStack();
+  const node = stack.adopt(await startArchiveNode(), async (one) => void (await one.stop()));
+  const get = async (path: string) =>
+    (await fetch(`${node.webUrl}/api/v1/${path}`, { headers: { authorization: `Bearer ${node.token}` } })).json();
+  const checks = () => get("collections/default/checks");
+
+  const { stdout, stderr } = await runNodeCommand("crawl", `${site.url}/`, "--scope", "Host", "--data", node.dataDir);
+  expect.soft(stdout + stderr).toContain("3 failed");
+  expect.soft(stdout + stderr).toContain("2 × picture, style or other resource with an error status");
+  await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 4 }] });
+
+  isRepaired = true;
+  const { crawls } = (await get("crawls")) as { readonly crawls: readonly { readonly id: string }[] };
+  await runNodeCommand("crawl", "retry", crawls[0]?.id ?? "", "--data", node.dataDir);
+  // The site has no icon.
+  await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 1 }] });
+  expect(await get("crawls")).toMatchObject({ crawls: [{ state: "finished", failed: 0 }] });
+}, 120_000);
