@@ -72,6 +72,11 @@ test("lists of files show the name under which their package was uploaded", asyn
   });
   const page = await fetch(`${node.webUrl}/_files?collection=default`);
   expect(await page.text()).toContain("&lt;b&gt; harbour.wacz: data.warc.gz");
+
+  await archive.send("PUT", "/api/v1/collections/closed", { access: "Public", exclude: ["https://a.example/"] });
+  await archive.upload(wacz, "closed", "?filename=harbour.wacz");
+  const listed = await (await fetch(`${node.webUrl}/api/v1/collections/closed/warcs`)).text();
+  expect([sha256, "data.warc.gz", "harbour"].map((text) => listed.includes(text))).toEqual([true, false, false]);
 });
 
 test("nested packages are all imported", async () => {

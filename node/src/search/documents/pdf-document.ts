@@ -7,6 +7,8 @@ import { Pdfium } from "./pdfium.ts";
 /** `FPDF_ERR_PASSWORD` and `FPDF_ERR_SECURITY`. */
 const LOCKED = new Set([4, 5]);
 const ANNOTATION = { link: 2, popup: 16, file: 17, widget: 20 } as const;
+/** The library leaves typographic quotes at the end of a printed address. */
+const CLOSING = /[’”“»«›‹][.,;:]?$/;
 /** Far longer than any book. */
 export const MAX_PAGES = 10_000;
 /** The library keeps what it has read, pictures too, until the document is closed. */
@@ -92,7 +94,8 @@ export class PdfDocument {
     const printed = api.FPDFLink_LoadWebLinks(text);
     // This function counts characters instead of bytes.
     const urlOf = (at = 0, to = 0, size = 0) => 2 * api.FPDFLink_GetURL(printed, at, to, size / 2);
-    for (let at = 0, count = api.FPDFLink_CountWebLinks(printed); at < count; at += 1) add(pdfium.string(urlOf, at));
+    for (let at = 0, count = api.FPDFLink_CountWebLinks(printed); at < count; at += 1)
+      add(pdfium.string(urlOf, at).replace(CLOSING, ""));
     api.FPDFLink_CloseWebLinks(printed);
     api.FPDFText_ClosePage(text);
   }

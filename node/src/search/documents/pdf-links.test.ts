@@ -12,6 +12,7 @@ test.each<[string, Partial<PdfSpec>, readonly string[]]>([
   ["a file that is launched", { links: ["/S /Launch /F << /F (../data.xls) >>"] }, ["../data.xls"]],
   ["a chapter", { chapters: ["One", "Two"], chapterAction: "/S /GoToR /F (1.pdf) /D [0 /Fit]" }, ["1.pdf"]],
   ["a printed address", { pages: [[], ["See https://a.example/x.pdf, too."]] }, ["https://a.example/x.pdf"]],
+  ["a quotation", { pages: [["«https://a.example/x»"]] }, ["https://a.example/x"]],
   ["a script", { links: ["/S /JavaScript /JS (app.launchURL\\('x'\\))"] }, []],
 ])("finds the address of %s", async (_name, spec, links) => {
   expect(await read(spec)).toEqual({ links });

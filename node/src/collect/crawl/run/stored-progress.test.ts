@@ -222,7 +222,11 @@ test("lasting errors of a gateway are archived, and their host is not given up",
   const broken: SiteHandler = (_request, response) => void response.writeHead(502).end();
   await using site = await startWebsite((path) => (path.endsWith(".png") ? broken : `${PAGE}${images}`));
   await using place = await setUp();
-  expect(await place.until(taskOf([`${site.url}/`], { perHost: 16 }))).toMatchObject({ state: "finished", failed: 0 });
+  expect(await place.until(taskOf([`${site.url}/`], { perHost: 16 }))).toMatchObject({
+    state: "finished",
+    failed: 12,
+    report: { resourceErrors: 12, problems: [] },
+  });
   expect(site.asked.filter((path) => path.endsWith(".png"))).toHaveLength(36);
 });
 
