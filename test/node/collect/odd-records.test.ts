@@ -66,7 +66,7 @@ const arcFile = (uri: string, body: string): Buffer => {
   const [head, block] = ["1 0 Test\nURL IP-address Archive-date Content-type Archive-length\n", httpResponse({ body })];
   const line = (url: string, type: string, length: number) => `${url} 0.0.0.0 20260102030405 ${type} ${length}\n`;
   return Buffer.from(
-    `${line("filedesc://a.arc", "text/plain", head.length)}${head}\n${line(uri, "text/html", block.length)}${block}\n`,
+    `${line("filedesc://a.arc", "text/plain", head.length)}${head}\n${line(uri, "text/html", block.length)}${block.toString()}\n`,
   );
 };
 const resource = (uri: string, block: string) => warcRecord({ type: "resource", uri, contentType: "text/html", block });

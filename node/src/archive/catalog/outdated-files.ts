@@ -3,7 +3,7 @@
  * is `NULL` for a file that such a program has added since the last start.
  */
 import type { DatabaseSync } from "node:sqlite";
-import { lacksScheme } from "../warc/target-uri.ts";
+import { lacksScheme } from "../../model/captures/target-uri.ts";
 
 /** Not a migration, which would prevent a rollback. */
 export const OUTDATED_FILES = `ALTER TABLE blobs ADD COLUMN outdated INTEGER;

@@ -8,8 +8,8 @@
 
 import { isIP } from "node:net";
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { lacksScheme } from "../../model/captures/target-uri.ts";
 import type { HeaderField } from "./record.ts";
-import { lacksScheme } from "./target-uri.ts";
 
 /** Maximum header length, bytes. Real ones stay below 64 KiB; longer ones are hostile or not headers. */
 export const MAX_HEADER_BYTES = 1 << 20;

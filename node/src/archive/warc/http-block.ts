@@ -1,8 +1,8 @@
 /** Which records hold an HTTP message, and what its head says about the body. Pure. */
 
+import { HTTP_TYPES } from "../../model/captures/target-uri.ts";
 import { parseHttpHead } from "./http-head.ts";
 import type { ArchiveRecord, HttpHead } from "./record.ts";
-import { HTTP_TYPES } from "./target-uri.ts";
 
 /** Bytes kept of a request's body: canonical bodies are truncated at 4 KiB, but JSON must be parsed whole. */
 export const MAX_BODY_BYTES = 1 << 20;

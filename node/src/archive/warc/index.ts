@@ -5,7 +5,7 @@
  * 2. `readArchive` yields all records and damaged ranges in order. `readRecordAt` reads one record at a known place.
  * 3. `openPayload` streams a record's payload, and `decodeContent` removes content codings such as gzip.
  *
- * Only `digest.ts`, `errors.ts` and `target-uri.ts` are imported directly, so that code which merely compares digests or recognises an
+ * Only `digest.ts` and `errors.ts` are imported directly, so that code which merely compares digests or recognises an
  * error, such as the catalog's threads, does not load the reader.
  */
 export {

@@ -1,6 +1,7 @@
 /** Creates a record from a header and the stream after it. The block is held in memory when it fits, else streamed. */
 
 import { fieldOf } from "../../model/captures/header-field.ts";
+import { targetUriOf } from "../../model/captures/target-uri.ts";
 import { type BlockLength, blockLength, MAX_MEMORY_BLOCK, SHORT_BYTES } from "./block-length.ts";
 import { STREAM_BYTES } from "./byte-source.ts";
 import type { DecodedStream, Steps } from "./decoded-stream.ts";
@@ -8,7 +9,6 @@ import { WarcError } from "./errors.ts";
 import type { RecordHead } from "./headers.ts";
 import { MemberDamage } from "./members.ts";
 import type { ArchiveRecord, HeaderField, RecordBlock } from "./record.ts";
-import { targetUriOf } from "./target-uri.ts";
 
 export const BLOCK_TRUNCATED = "content-length beyond end of data";
 class BlockTruncated extends MemberDamage {}

@@ -69,8 +69,8 @@ test("links beyond the depth, and a PDF that cannot be read, are reported", asyn
     { depth: 1 },
   );
   expect(papers).toEqual([]);
-  expect(report?.omissions?.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
-    { kind: "depth", links: 2, example: expect.stringContaining("a.pdf") },
-    { kind: "page-unread", example: expect.stringContaining("broken.pdf") },
-  ]);
+  const reported = report?.omissions?.map(
+    ({ kind, links, example }) => `${kind} ${links} ${new URL(example).pathname}`,
+  );
+  expect(reported?.toSorted()).toEqual(["depth 2 /in/a.pdf", "page-unread 0 /in/broken.pdf"]);
 });

@@ -1,8 +1,10 @@
 /** Finds the captures that the runs of a site have made, as far as the user may see them. */
+
 import type { FastifyRequest } from "fastify";
 import type { ViewReader } from "../../../../archive/reader.ts";
 import type { ListedCapture } from "../../../../archive/services/raw-capture-service.ts";
 import { failedAddresses } from "../../../../collect/site-care/failed-addresses.ts";
+import { siteCrawlName } from "../../../../collect/site-care/site-crawl.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import { isRedirect } from "../../../../model/captures/is-redirect.ts";
 import { timestampOf } from "../../../../model/captures/timestamp.ts";
@@ -40,13 +42,13 @@ export async function shownRuns(
 ): Promise<readonly ShownRun[]> {
   const shown: ShownRun[] = [];
   const signal = requestSignal(request);
-  const runs: readonly Omit<ShownRun, "failed" | "captured">[] = status?.recentRuns ?? [];
+  const runs: readonly Omit<ShownRun, "crawl" | "failed" | "captured">[] = status?.recentRuns ?? [];
   const tried = trial?.stage === "ready" && trial.run && { ...findingOf(trial.run), run: trial.run, trialId: trial.id };
   for (const judged of tried ? [tried, ...runs] : runs) {
     const view = readerFor(callerOf(request)).view(judged.trialId ?? record.collection);
     const capture = await captureIn(view, startUrlOf(record), judged.run, signal);
     const failed = await failedAddresses(view, record, judged.run, signal);
-    shown.push({ ...judged, failed, captured: capture?.timestamp });
+    shown.push({ ...judged, crawl: siteCrawlName(record), failed, captured: capture?.timestamp });
   }
   return shown;
 }

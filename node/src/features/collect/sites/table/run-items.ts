@@ -1,7 +1,6 @@
 /** Renders what the recent crawls of a site have captured: their counts, their failed addresses and links to the captures. Pure. */
 
 import type { FailedAddress } from "../../../../collect/site-care/failed-addresses.ts";
-import { siteCrawlName } from "../../../../collect/site-care/site-crawl.ts";
 import { type SiteRecord, startUrlOf } from "../../../../contract/collections/site-record.ts";
 import type { SiteRun } from "../../../../model/sites/site-history.ts";
 import type { SiteStatus } from "../../../../model/sites/site-status.ts";
@@ -22,6 +21,8 @@ import { markOf, type StaffPlace, TABLE_TEXTS } from "./state-items.ts";
 export type ShownRun = NonNullable<SiteStatus["recentRuns"]>[number] & {
   /** Present for a trial that is not decided yet. */
   readonly trialId?: string | undefined;
+  /** The name of the site's crawl. */
+  readonly crawl: string;
   readonly failed: readonly FailedAddress[];
   /** The time of the run's capture of the start page, 14 digits. Absent if there is none, or if it is hidden. */
   readonly captured: string | undefined;
@@ -71,7 +72,7 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
     ? html`<a href="${pagePath(collection, captured, startUrlOf(record))}">${t.open}</a>`
     : html`<span class="facts">${t.noCapture}</span>`;
   const lacking = run.failedResources + run.missingResources;
-  const missing = html`<a href="${checksPath("all", siteCrawlName(record))}">${CRAWL_TEXTS[language].crawl.missing}</a>`;
+  const missing = html`<a href="${checksPath("all", shown.crawl)}">${CRAWL_TEXTS[language].crawl.missing}</a>`;
   const traps = (run.traps ?? []).map(
     ({ form, fetched, skipped }) =>
       html`<p class="facts site-evidence">${t.trap(skipped, fetched)} <code>${form}</code></p>`,

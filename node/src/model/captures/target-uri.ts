@@ -1,6 +1,5 @@
 /** The address of a record, as its writer meant it. Pure. */
-import { fieldOf } from "../../model/captures/header-field.ts";
-import type { HeaderField } from "./record.ts";
+import { fieldOf } from "./header-field.ts";
 
 /** A host, perhaps with a port, and the character after it. */
 const BARE_HOST = /^(?:\/\/)?(?:[\p{L}\p{N}_-]{1,63}\.){1,40}[\p{L}\p{N}-]{1,63}(?::\d{1,5}(?=\/|$))?(?:(\/)|\?|$)/u;
@@ -17,7 +16,7 @@ export const lacksScheme = (uri: string): boolean => BARE_HOST.test(uri);
 export function targetUriOf(
   written: string | undefined,
   type: string,
-  fields: readonly HeaderField[],
+  fields: readonly (readonly [string, string])[],
 ): string | undefined {
   const uri = written?.startsWith("<") === true ? written.slice(1).replace(/>$/, "") : written;
   const host = BARE_HOST.exec(uri ?? "");
