@@ -48,9 +48,10 @@ export class TextWaits {
     this.#awaited.set(key, awaited);
     if (!(await removeText(services, { awaited: awaited.sequence, cleanUpTo: snapshotsCleanUpTo() }, signal)))
       return [{ kind: "text" }];
-    await removePictures(erasure.collection, signal);
     const left = await textAtReplicas(awaited.journalBytes, signal);
-    if (left.length === 0) this.#awaited.delete(key);
-    return left;
+    if (left.length > 0) return left;
+    await removePictures(erasure.collection, signal);
+    this.#awaited.delete(key);
+    return [];
   }
 }

@@ -37,7 +37,9 @@ export class HiddenConversions {
   }
 
   get digest(): string {
-    return Array.from(this.#found.values(), ({ digest }) => digest).join();
+    return Array.from(this.#found.values(), ({ digest }) => digest)
+      .sort()
+      .join();
   }
 
   /** The withdrawn pages of a collection, and the conversions of its hidden pages. */

@@ -7,7 +7,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { withoutSession } from "../../../archive/captures/session-ids.ts";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { PageMarks } from "../links/page-marks.ts";
-import { formsOf, isFormat, isOwnAddress, VIEW, viewOf } from "../report/address-forms.ts";
+import { formsOf, isFormat, VIEW, viewOf } from "../report/address-forms.ts";
 import type { TrapKind } from "../report/crawl-report.ts";
 import { isLoginUrl } from "../report/page-problems.ts";
 import { SeenPassages } from "./seen-passages.ts";
@@ -15,8 +15,8 @@ import { HINTS, isStartPage, type QueuedTarget, type Settled, type Target } from
 
 /** Junk in a row that makes a trap. Each page with content in the group allows as many more. */
 const LONGEST_RUN = 50;
-/** The same for views, once their host has had `LONGEST_RUN` that were junk. A tool has dozens of such groups. */
-const LONGEST_RUN_OF_VIEWS = 5;
+/** The same for views, once their host has had so many that were junk. A tool has dozens of such groups. */
+const VIEWS = { longestRun: 4, ofHost: 20 } as const;
 /** Beyond this, pages with content are not counted, which saves a write for each. */
 const MAX_COUNTED = 200;
 /** How often each trait is tried among combinations that are a trap. */
@@ -203,7 +203,7 @@ export class MarkedGroups {
 
   /** A copy that names itself as canonical may be the shell of a page that scripts fill. */
   #isNew({ target, contents = {} }: Settled, marks: PageMarks, isCopy: boolean): boolean {
-    return isCopy ? marks.canonical === "itself" : this.#passages.isNew(target.url, contents, marks);
+    return isCopy ? marks.canonical === "itself" : this.#passages.isNew(target, contents, marks);
   }
 
   /** The marks of a whole page say nothing on a site that has them everywhere. */
@@ -227,7 +227,11 @@ export class MarkedGroups {
     if (isTrap(own)) return { form, place: form };
     if (ending !== undefined && isTrap(this.#group(ending))) return { form: ending, place: ending };
     const view = this.#viewOf(id, url);
-    if (view !== undefined && isTrap(this.#group(view), LONGEST_RUN_OF_VIEWS) && isTrap(this.#group(allViewsOf(url))))
+    if (
+      view !== undefined &&
+      isTrap(this.#group(view), VIEWS.longestRun) &&
+      isTrap(this.#group(allViewsOf(url)), VIEWS.ofHost)
+    )
       return { form: view, place: view };
     if (combinations === undefined || own.content + own.has_led + own.is_released > 0) return undefined;
     if (hint !== HINTS.nofollow || !isTrap(this.#group(combinations))) return undefined;
@@ -312,7 +316,7 @@ export class MarkedGroups {
 
   /** The views of all pages with nothing new share a group, because each order of a table has all its formats again. */
   #viewOf(id: number, url: string): string | undefined {
-    if (!url.includes("?") || isOwnAddress(url)) return undefined;
+    if (!url.includes("?")) return undefined;
     const query = "SELECT json ->> 'referrer' AS page FROM urls JOIN sources ON sources.id = source WHERE urls.id = ?";
     const view = viewOf(url, String(this.#sql(query).get(id)?.["page"]));
     if (view === undefined) {

@@ -12,10 +12,11 @@ function open() {
 }
 
 function isNewPage(seen: SeenPassages, path: string, html: string): boolean {
-  const [url, reader] = [new URL(path, "https://example.org/").href, new PassageReader()];
+  const url = new URL(path, "https://example.org/").href;
+  const reader = new PassageReader(url);
   const page = readHtml(html, url, "utf-8", reader);
   const contents = { passages: reader.result(page), vocabulary: vocabularyOf(page.content.text) };
-  return seen.isNew(url, contents, marksOf({ url, headers: [] }, page.marks));
+  return seen.isNew({ url }, contents, marksOf({ url, headers: [] }, page.marks));
 }
 
 const table = (...rows: string[]) =>
@@ -27,7 +28,21 @@ test.each([
   ["other markup", "<p>Tall <b>ferns</b>", '<li class="odd"><a href="?x">Tall</a>\n ferns', false],
   ["a clock", "<p>Made at 14:05:09 in 0.031 s", "<p>Made at 9:05:10 in 12 ms", false],
   ["a token", '<script>t = "9f86d081884c7d659a2f"</script>', '<script>t = "60303ae22b998861bce3"</script>', false],
-  ["ages", table("Ann,40 seconds"), table("Ann,2 minutes"), false],
+  ["ages", table("Ann,40 seconds"), table("Ann,2 minutes ago"), false],
+  ["a clock in a row", table("Now,14:05:09"), table("Now,14:05:10"), false],
+  [
+    "a token in base64",
+    "<script>t='qWe-rTy_uIoPasDfgHjk'</script>",
+    "<script>t='zX3cVb/nMqA+zWsXedCr'</script>",
+    false,
+  ],
+  ["its own address", "<script>u='?sort=a&by=x'</script>", "<script>u='?sort=b&by=x'</script>", false],
+  ["other durations", table("Train,35 minutes"), table("Train,40 minutes"), true],
+  ["other times in a list", "<li>6:15<li>7:15", "<li>6:20<li>7:20", true],
+  ["another value in a field", '<input readonly value="Ann">', '<input readonly value="Bob">', true],
+  ["another picture by its id", '<img src="i?id=20240506070809">', '<img src="i?id=20240506070810">', true],
+  ["another file with a query", '<a href="a.pdf?v=1">Get</a>', '<a href="b.pdf?v=1">Get</a>', true],
+  ["a very long word", "<p>Ferns", `<p>${"a1".repeat(3_900_000)}`, true],
   ["a parameter against caches", '<img src="a.png?t=1700000000">', '<img src="a.png?t=1700000001">', false],
   ["another picture", '<p>Ferns<img src="9f86d081884c7d659a.jpg">', '<p>Ferns<img src="60303ae22b998861bc.jpg">', true],
   ["another inline picture", '<p>Ferns<img src="data:,a">', '<p>Ferns<img src="data:,b">', true],
@@ -41,7 +56,7 @@ test.each([
   ["other Chinese text", "<p>蕨类植物", "<p>苔藓植物", true],
 ])("a view with %s", (_name, first, second, isNew) => {
   const seen = new SeenPassages(open());
-  expect([isNewPage(seen, "/?a=1&b=1", first), isNewPage(seen, "/?a=1&b=2", second)]).toEqual([true, isNew]);
+  expect([isNewPage(seen, "/?sort=a&by=x", first), isNewPage(seen, "/?sort=b&by=x", second)]).toEqual([true, isNew]);
 });
 
 test("an article is new after a list and an old version have shown all of it, and a copy is not", () => {
@@ -51,9 +66,11 @@ test("an article is new after a list and an old version have shown all of it, an
   const pages = [
     ["/?p=1", "<p>Ferns"],
     ["/copy", "<div>Ferns"],
+    ["/?view=article&id=2", "<p>Mosses"],
+    ["/v1/ferns", "<p>Ferns"],
     ["//other.example/", "<p>Ferns"],
   ] as const;
-  expect(pages.map(([path, html]) => isNewPage(seen, path, html))).toEqual([true, false, true]);
+  expect(pages.map(([path, html]) => isNewPage(seen, path, html))).toEqual([true, false, true, true, true]);
 });
 
 test.each([
@@ -64,18 +81,25 @@ test.each([
 ])("CSV with %s", (_name, text, isNew) => {
   const [seen, url] = [new SeenPassages(open()), "https://example.org/people?format=csv"];
   isNewPage(seen, "/people", table("Ann,12", "Bob,7"));
+  isNewPage(seen, "/people?year=2020", table("Eve,8"));
   const contents = { passages: passagesOfText(text, "table"), vocabulary: vocabularyOf(text) };
-  expect(seen.isNew(url, contents, marksOf({ url, headers: [["content-type", "text/csv"]] }))).toBe(isNew);
+  expect(
+    seen.isNew(
+      { url, source: { referrer: "https://example.org/people" } },
+      contents,
+      marksOf({ url, headers: [["content-type", "text/csv"]] }),
+    ),
+  ).toBe(isNew);
 });
 
 test("a resumed run remembers recent passages, and stores a bounded number", () => {
   const database = open();
-  const url = "https://example.org/?a=1&b=2";
+  const url = "https://example.org/?a=x&b=y";
   const marks = marksOf({ url, headers: [] });
   const page = (at: number) => ({ passages: Array.from({ length: 10_000 }, (_, one) => 10_000 * at + one) });
   const seen = new SeenPassages(database);
-  for (let at = 0; at < 35; at++) seen.isNew(url, page(at), marks);
+  for (let at = 0; at < 35; at++) seen.isNew({ url }, page(at), marks);
   expect(database.prepare("SELECT count(*) AS n FROM passages").get()).toEqual({ n: 15 });
   const resumed = new SeenPassages(database);
-  expect([34, 20, 19].map((at) => resumed.isNew(url, page(at), marks))).toEqual([false, false, true]);
+  expect([34, 20, 19].map((at) => resumed.isNew({ url }, page(at), marks))).toEqual([false, false, true]);
 });

@@ -8,7 +8,8 @@ import { crc32 } from "node:zlib";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { PageMarks } from "../links/page-marks.ts";
 import { isOwnAddress } from "../report/address-forms.ts";
-import type { Contents } from "../report/passages.ts";
+import type { Contents, Vocabulary } from "../report/passages.ts";
+import type { Target } from "./targets.ts";
 
 /** Up to twice as many are kept, which takes 4 MB. */
 const KEPT = 100_000;
@@ -17,6 +18,11 @@ const SMALL = 2 ** 30 - 1;
 
 /** A page in another format may have so many words of its own, such as the names of columns, but no other number. */
 const WORDS_OF_A_FORMAT = 8;
+
+function saltedWith(place: string, checksums: readonly number[]): readonly number[] {
+  const salt = crc32(place);
+  return checksums.map((one) => (one ^ salt) & SMALL);
+}
 
 export class SeenPassages {
   readonly #database: DatabaseSync;
@@ -37,27 +43,37 @@ export class SeenPassages {
   }
 
   /** Whether the response has something that the run has not seen. It is seen afterwards. */
-  isNew(url: string, { passages, vocabulary }: Contents, { kind, isNoindex }: PageMarks): boolean {
-    const { host, pathname } = new URL(url);
-    const numbers = this.#add(host + pathname, vocabulary?.numbers ?? []);
-    const words = this.#add(host + pathname, vocabulary?.words ?? []);
+  isNew(
+    { url, source }: Pick<Target, "url" | "source">,
+    { passages, vocabulary }: Contents,
+    { kind, isNoindex }: PageMarks,
+  ): boolean {
+    if (!this.#isLoaded) this.#load();
+    if (kind === "page" && vocabulary !== undefined) this.#add(url, [...vocabulary.words, ...vocabulary.numbers]);
     if (passages === undefined) return true;
-    // A list or an old version may show the whole text before the page itself does.
-    const whole = isOwnAddress(url) && !isNoindex ? [passages.reduce((sum, one) => sum ^ one, 1)] : [];
-    const isConverted = kind !== "page" && vocabulary !== undefined && numbers === 0 && words <= WORDS_OF_A_FORMAT;
-    return this.#add(host, [...passages, ...whole]) > 0 && !isConverted;
+    const hasNew = this.#add(new URL(url).host, passages);
+    if (kind !== "page") return hasNew && !(vocabulary && this.#isConverted(source?.referrer ?? "", vocabulary));
+    // A list, an old version or another edition may show the whole text before the page itself does.
+    const isFirstOfFolder =
+      isOwnAddress(url) && !isNoindex && this.#add(new URL(".", url).href, [passages.reduce((sum, one) => sum ^ one)]);
+    return hasNew || isFirstOfFolder;
   }
 
-  /** @returns how many of them are new in that place */
-  #add(place: string, checksums: readonly number[]): number {
-    if (!this.#isLoaded) this.#load();
-    const salt = crc32(place);
-    const added = checksums.map((one) => (one ^ salt) & SMALL).filter((one) => !this.#recent.has(one));
-    if (added.length === 0) return 0;
-    const { length } = added.filter((one) => !this.#earlier.has(one));
+  /** Whether a text is that page in another format. */
+  #isConverted(page: string, { words, numbers }: Vocabulary): boolean {
+    const unseen = (checksums: readonly number[]) =>
+      saltedWith(page, checksums).filter((one) => !this.#recent.has(one) && !this.#earlier.has(one));
+    return unseen(numbers).length === 0 && unseen(words).length <= WORDS_OF_A_FORMAT;
+  }
+
+  /** @returns whether one of them is new in that place */
+  #add(place: string, checksums: readonly number[]): boolean {
+    const added = saltedWith(place, checksums).filter((one) => !this.#recent.has(one));
+    if (added.length === 0) return false;
+    const isNew = added.some((one) => !this.#earlier.has(one));
     const row = prepared(this.#database, "INSERT INTO passages (checksums) VALUES (?)").run(Int32Array.from(added));
     this.#remember(Number(row.lastInsertRowid), added);
-    return length;
+    return isNew;
   }
 
   #remember(row: number, passages: Iterable<number>): void {

@@ -51,22 +51,27 @@ export function formsOf(url: string): AddressForms {
 /** Whether an address asks for a page in another format. */
 export const isFormat = (url: string): boolean => /[?&](?:format|fmt|output|export)=/i.test(url);
 
-/** Whether an address may be that of a page itself. Those of tools name an action, or have several parameters. */
+/** Orders, formats and switches have words, 0 or 1 as values. */
+const namesItem = ([name, value]: readonly [string, string]): boolean =>
+  /^(?:[2-9]|\d\d)/.test(value) || /id$|^(?:name|page|slug|title)$/i.test(name);
+
+/** Whether an address may be that of a page itself. Those of tools name an action, or have several parameters and no item. */
 export function isOwnAddress(url: string): boolean {
-  const names = [...new URL(withoutSession(url)).searchParams.keys()];
-  return names.length <= 1 && !names.some((name) => VERB.test(name));
+  const pairs = [...new URL(withoutSession(url)).searchParams];
+  return pairs.some(namesItem) || (pairs.length <= 1 && !pairs.some(([name]) => VERB.test(name)));
 }
 
 /** In the name of a group, it stands for the parameters of the page. */
 export const VIEW = "?…";
 
 /**
- * A view is an address that differs from that of a page only in its query, such as another order or format.
+ * A view is an address that differs from that of a page only in its query, and names no other item, as with another order or format.
  *
  * @returns the group of the views that set the same parameters: `example.org/report/*?…&sort=*`
  */
 export function viewOf(url: string, from: string): string | undefined {
   const [view, page] = [new URL(withoutSession(url)), URL.parse(withoutSession(from))];
+  if (view.searchParams.size < 2 && isOwnAddress(url)) return undefined;
   if (view.host !== page?.host || view.pathname !== page.pathname) return undefined;
   const known = new Set(page.search.slice(1).split("&"));
   const changed = view.search
@@ -74,7 +79,12 @@ export function viewOf(url: string, from: string): string | undefined {
     .split("&")
     .filter((pair) => pair !== "" && !known.has(pair));
   view.search = changed.join("&");
-  return changed.length === 0 ? undefined : formsOf(view.href).form.replace("?", `${VIEW}&`);
+  const pairs = [...view.searchParams];
+  const [path, parameters] = formsOf(view.href).form.split("?");
+  // An action is the same for all pages of a folder, but each table has its own orders.
+  if (pairs.some(([name]) => VERB.test(name))) return `${path}${VIEW}&${parameters}`;
+  if (pairs.length === 0 || pairs.some(namesItem)) return undefined;
+  return `${view.host}${view.pathname.replace(/\d+/g, "*")}${VIEW}&${parameters}`;
 }
 
 function segmentsOf(pathname: string, search: string): string[] {

@@ -3,9 +3,9 @@ import { hash } from "node:crypto";
 
 const WORD = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-z]{8,}/gi;
 /** Names such as `report2024` change between letters and digits only once or twice. */
-const RANDOM = /\d[a-z]+\d+[a-z]|[a-z]\d+[a-z]+\d|^[\da-f-]{16,}$|^\d{10,}$/i;
+export const RANDOM = /\d[a-z]+\d+[a-z]|[a-z]\d+[a-z]+\d|^[\da-f-]{16,}$|^\d{10,}$/i;
 /** What changes with each response: nonces, tokens of forms, times, and parameters against caches. */
-const VOLATILE = /(?:nonce|value|content)="[\w+/=-]{16,256}"|\d\d:\d\d:\d\d(?:\.\d{1,9})?|=\d{10,20}/g;
+const VOLATILE = /(?:nonce|value|content)="[\w+/=-]{16,256}"|\d\d:\d\d:\d\d(?:\.\d{1,9})?|(?<![iI][dD])=\d{10,20}/g;
 
 /** The parts of a URL's path and query that look random, and may be session ids. */
 export interface Tokens {

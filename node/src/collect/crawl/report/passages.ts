@@ -2,8 +2,10 @@
  * Divides a document into passages: paragraphs, table rows, pictures and files. A page is new to a crawl if one of its passages is. A
  * passage is known by a checksum of its words, so a row is the same in HTML and in CSV. Clocks and tokens are left out. Pure.
  */
+
 import { crc32 } from "node:zlib";
 import type { LinkObserver, PageLinks } from "../links/links.ts";
+import { RANDOM } from "./page-identity.ts";
 
 /** What is known of a document. One without passages counts as new, unless it is an exact copy. */
 export interface Contents {
@@ -16,7 +18,8 @@ export interface Contents {
 export type Vocabulary = Readonly<Record<"words" | "numbers", readonly number[]>>;
 
 const MAX_PASSAGES = 20_000;
-const MAX_VOCABULARY_CHARS = 128 * 1024;
+/** A longer text is not divided into words. */
+const MAX_CHARS = 128 * 1024;
 
 const BLOCKS: ReadonlySet<string> = new Set(
   `address article aside blockquote body br caption div dl dt fieldset figcaption footer form h1 h2 h3 h4 h5 h6 header hr li
@@ -25,24 +28,36 @@ const BLOCKS: ReadonlySet<string> = new Set(
 const WORD = /-?\p{N}+|[\p{L}\p{M}\p{S}]+/gu;
 const LETTER = /\p{L}/u;
 const DIGIT = /\d/;
-/** How long ago something was. Tables have such columns too. */
-const AGE = /\b\d{1,3} (?:second|minute|hour)s?\b/g;
-/** In a table row these are data, as in a timetable. */
-const CLOCK_OR_TOKEN = anyOf(
-  /\b\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?|\dT\d\d:\d\d:[\d.]{2,12}/,
-  // Seconds or milliseconds since 1970, and how long the request took.
-  /\b1\d{9}(?:\d{3})?\b|\b\d{1,4}[.,]\d{1,9} ?(?:s|secs?|seconds)\b|\b\d[\d.]{0,8} ?ms\b/,
-  /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|\b(?=[a-z]{0,15}\d)(?=\d{0,15}[a-z])[\da-z]{16,}/,
+/** How long ago something was, or how long the request took, and the seconds or milliseconds since 1970. */
+const DURATION = anyOf(
+  /\b\d{1,3} (?:seconds?\b(?: ago)?|(?:minute|hour)s? ago)|\b1\d{9}(?:\d{3})?\b/,
+  /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/,
 );
+const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;
+const WHOLE_MINUTE = /^\d+:\d\d(?::00)?$/;
+const LONG_WORD = /[\w+/-]{16,256}/g;
+const AGAINST_CACHES = /(?<=[?&](?:_|cb|nocache|r|rand|random|t|time|timestamp|token|ts)=)[^&]{8,}/g;
 /** Each format has its own way to write these. */
 const MARKUP_OR_DATE = anyOf(
   /(?:<|&lt;)\/?[a-z?][^<>]{0,300}?(?:>|&gt;)|&#?\w{1,8};|https?:\/\/[^\s<>"]{1,500}/,
   /\d{1,4}[-/.]\d\d?[-/.]\d{1,4}t?|\d\d?:\d\d(?::\d\d)?z?|\d\d? [a-z]{3} \d{4}/,
 );
-const FILE = /^[^?]*\/\/[^?]*\/[^?/]*\.(?!s?html?|php|aspx?|jsp|cgi|pl|cfm)[a-z]\w{1,3}$/i;
+const FILE = /\.(?!s?html?|php|aspx?|jsp|cgi|pl|cfm)[a-z]\w{1,3}$/i;
 
 function anyOf(...patterns: readonly RegExp[]): RegExp {
   return new RegExp(patterns.map(({ source }) => source).join("|"), "gi");
+}
+
+/** Base64 changes between small letters, capitals and digits every few characters. */
+const isToken = (word: string): boolean =>
+  RANDOM.test(word) || (/[A-Z]/.test(word) && 3 * (word.match(/[a-z]+|[A-Z]+|\d+/g)?.length ?? 0) >= word.length);
+
+/** Several times are a timetable. So is a whole minute in a table row, where tokens are data too. */
+function withoutVolatile(text: string, isRow: boolean): string {
+  const [time = "", second] = text.match(TIME) ?? [];
+  const isClock = second === undefined && !(isRow && WHOLE_MINUTE.test(time));
+  const timeless = (isClock ? text.replace(time, "") : text).replace(DURATION, "");
+  return isRow ? timeless : timeless.replace(LONG_WORD, (word) => (isToken(word) ? "" : word));
 }
 
 export class PassageReader implements LinkObserver {
@@ -52,11 +67,18 @@ export class PassageReader implements LinkObserver {
   /** How many table rows are open. */
   #rows = 0;
   #isStyle = false;
+  readonly #query: string;
 
-  open(element: string, { src, d, points }: Readonly<Record<string, string | undefined>> = {}): void {
+  /** @param url - of the page, whose scripts may repeat its query */
+  constructor(url?: string) {
+    this.#query = url === undefined ? "" : new URL(url).search;
+  }
+
+  open(element: string, { src, d, points, readonly, value }: Readonly<Record<string, string | undefined>> = {}): void {
     this.#pass(element, 1);
     const drawing = src?.startsWith("data:") === true ? src : (d ?? points);
     if (drawing !== undefined) this.#add(drawing);
+    if (readonly !== undefined) this.text(value ?? "");
   }
 
   text(text: string): void {
@@ -72,8 +94,8 @@ export class PassageReader implements LinkObserver {
   /** @returns `undefined` if there are none, or too many */
   result({ embedded, pages }: PageLinks = { embedded: [], pages: [] }): readonly number[] | undefined {
     this.#end();
-    for (const url of embedded) this.#add(url.replace(/=[\d.]{10,}/g, "="));
-    for (const url of pages) if (FILE.test(url)) this.#add(url);
+    for (const url of embedded) this.#add(url.replace(AGAINST_CACHES, ""));
+    for (const url of pages) if (FILE.test(url.split("?", 1).join())) this.#add(url);
     const { size } = this.#passages;
     return size === 0 || size > MAX_PASSAGES ? undefined : [...this.#passages];
   }
@@ -87,9 +109,8 @@ export class PassageReader implements LinkObserver {
   }
 
   #end(): void {
-    let text = this.#text;
-    if (DIGIT.test(text)) text = (this.#rows > 0 ? text : text.replace(CLOCK_OR_TOKEN, "")).replace(AGE, "");
-    const words = text.match(WORD);
+    const text = this.#query === "" ? this.#text : this.#text.replaceAll(this.#query, "");
+    const words = text.length > MAX_CHARS ? [text] : withoutVolatile(text, this.#rows > 0).match(WORD);
     if (words !== null) this.#add(words.join(" "));
     this.#text = "";
     this.#hasLetter = false;
@@ -117,8 +138,15 @@ export function passagesOfText(text: string, kind: keyof typeof SEPARATORS): rea
 }
 
 export function vocabularyOf(text: string): Vocabulary | undefined {
-  if (text.length > MAX_VOCABULARY_CHARS) return undefined;
+  if (text.length > MAX_CHARS) return undefined;
   const all = new Set(text.toLowerCase().replace(MARKUP_OR_DATE, " ").match(WORD));
   const { words = [], numbers = [] } = Object.groupBy(all, (word) => (DIGIT.test(word) ? "numbers" : "words"));
   return { words: words.map((word) => crc32(word)), numbers: numbers.map((number) => crc32(number)) };
+}
+
+/** @param payloads - digests of what the page has loaded */
+export function renderedContents(source: Contents | undefined, text: string, payloads: readonly string[]): Contents {
+  const shown = passagesOfText(text, "table");
+  const loaded = payloads.map((digest) => crc32(digest));
+  return { ...source, passages: source?.passages && shown && [...new Set([...source.passages, ...shown, ...loaded])] };
 }

@@ -199,6 +199,7 @@ const nameOf = (url = "") => new URL(url, "http://site").searchParams;
 test.each([
   ["their own texts and a canonical link", (at: number) => `<link rel="canonical" href="/item">${text(word(at))}`],
   ["one picture", (at: number) => `${text("")}<img src="/${at}.jpg">`],
+  ["the long id of a picture", (at: number) => `${text("")}<img src="/image?id=${20240506070000 + at}">`],
   ["numbers", (at: number) => `${text("")}<table><tr><td>${at % 10}<td>${Math.floor(at / 10)}</table>`],
 ])("beside a tool, all pages are fetched that differ in %s", async (_name, body) => {
   const items = range(70).map((at) => `/item?show=all&key=${word(at)}`);
@@ -221,7 +222,22 @@ test.each([
   const { state, report } = await place.crawl();
   expect([state, place.count("/item?")]).toEqual(["finished", 70]);
   expect(place.site.asked.filter((path) => /^\/table(?!.*csv)/.test(path)).length).toBeLessThan(60);
-  expect(report.traps.map(({ place }) => place)).toContain(`${new URL(place.site.url).host}/*?…`);
+  expect(report.traps.map(({ place }) => place)).toContain(`${new URL(place.site.url).host}/table?…`);
+});
+
+test.runIf(hasBrowser())("in a browser, views with nothing new end, and those that scripts fill do not", async () => {
+  const paths = (name: string, length: number) => range(length).map((at) => `/${name}?sort=${word(at)}&dir=up`);
+  const [same, filled] = [paths("same", 40), paths("filled", 8)];
+  const script = "<script>document.body.append(btoa(location.search).slice(4, 14))</script>";
+  await using place = await setUp({
+    ...Object.fromEntries(same.map((path, at) => [path, `${text("same")}<i class="${word(at)}"></i>`])),
+    ...Object.fromEntries(filled.map((path) => [path, text("filled") + script])),
+    "/": linksTo("/same", "/filled"),
+    "/same": text("same") + linksTo(...same),
+    "/filled": text("filled") + linksTo(...filled),
+  });
+  await place.crawl({ browser: true, interact: false });
+  expect([place.count("/same?"), place.count("/filled?")]).toEqual([23, 8]);
 });
 
 const LARGE = "x".repeat(600_000);

@@ -46,6 +46,7 @@ import { type Omission, unread } from "../report/omissions.ts";
 import { skippedForms } from "../report/page-forms.ts";
 import { renderedIdentity } from "../report/page-identity.ts";
 import { isLogin, isLoginUrl } from "../report/page-problems.ts";
+import { renderedContents } from "../report/passages.ts";
 import type { SiteRules } from "../robots/robots.ts";
 import { seedsAfter } from "../scope/moved-site.ts";
 import type { LinkScope } from "../scope/scope.ts";
@@ -448,7 +449,7 @@ export class PageCaptures {
       wasExplored: this.#config.interact !== false,
       // Scripts produce different content for each page.
       fingerprint: undefined,
-      contents: {},
+      contents: renderedContents(found.contents, rendered.text, payloadsOf(rendered)),
       identity:
         found.identity && renderedIdentity(page.url, found.identity, { ...rendered, payloads: payloadsOf(rendered) }),
     };
