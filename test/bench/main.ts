@@ -37,6 +37,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   catalog: () => import("./catalog.ts"),
   cdx: () => import("./cdx.ts"),
   replay: () => import("./replay.ts"),
+  films: () => import("./films.ts"),
   visit: () => import("./visit.ts"),
   federation: () => import("./federation.ts"),
   "federated-search": () => import("./federation/federated-search.ts"),

@@ -64,3 +64,8 @@ async function statusBytes(pid: number, field: string): Promise<number> {
 export async function writtenBytes(pid: number): Promise<number> {
   return Number(/^write_bytes: (\d+)$/m.exec(await readFile(`/proc/${pid}/io`, "utf8"))?.[1]);
 }
+
+/** Bytes that it has read from files and sockets. */
+export async function readBytes(pid: number): Promise<number> {
+  return Number(/^rchar: (\d+)$/m.exec(await readFile(`/proc/${pid}/io`, "utf8"))?.[1]);
+}

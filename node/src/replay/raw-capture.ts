@@ -18,8 +18,10 @@ import {
   type FileSource,
   type HttpHead,
   openPayload,
+  passedThrough,
   readRecordAt,
 } from "../archive/warc/index.ts";
+import type { RestartPoints } from "../archive/warc/large-block.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { isRedirect } from "../model/captures/is-redirect.ts";
 import { TRUNCATED_FIELD, truncationOf } from "../model/captures/truncation.ts";
@@ -35,6 +37,7 @@ export interface RawCaptureDeps {
   readonly open: (hash: string) => Promise<FileSource>;
   /** Absent: each record is read when it is opened. */
   readonly recent?: RecentRecords;
+  readonly restartPoints?: RestartPoints | undefined;
   /** Gets each failure of the file that was opened last, and returns the error to report. */
   readonly reported?: (error: unknown) => unknown;
   /** Gets each record that is opened: the capture's own, and then the one that supplies the payload of a revisit. */
@@ -81,7 +84,7 @@ async function readCapture(
 ): Promise<RawCapture> {
   const { url, timestamp } = capture;
   await using files = new AsyncDisposableStack();
-  const { record, id } = files.use(await openRecord(file, capture, signal));
+  const { record, id } = files.use(await openRecord(file, capture, signal, deps.restartPoints));
   if (isIndexRecord(record)) {
     throw new ReplayError("HELD_ELSEWHERE", { collection: capture.collection ?? scope.name, timestamp });
   }
@@ -104,7 +107,7 @@ async function readCapture(
     fileVersion: original === undefined ? file.version : original.fileVersion,
     length: held.length,
     lacksLastChunk: held.lacksLastChunk,
-    body: closing(held.body, open),
+    body: passedThrough(held.body, (chunks) => closing(chunks, open)),
     [Symbol.asyncDispose]: () => open.disposeAsync(),
   };
 }
@@ -136,9 +139,15 @@ async function openRecord(
   source: FileSource,
   { hash, place }: StoredCapture,
   signal: AbortSignal,
+  points?: RestartPoints,
 ): Promise<HeldRecord> {
   try {
-    const opened = await readRecordAt(endingWith(source, place), place, signal);
+    const opened = await readRecordAt(
+      endingWith(source, place),
+      place,
+      signal,
+      points?.of(`${hash} ${source.version}`),
+    );
     return {
       id: `${hash} ${place.offset} ${place.skip}`,
       fileVersion: source.version,
@@ -175,7 +184,7 @@ async function originalOf(
     const found = await findOriginal(deps, scope, { revisit, isLost }, signal);
     if (found === undefined) break;
     try {
-      const opened = await openRecord(await deps.open(found.hash), found, signal);
+      const opened = await openRecord(await deps.open(found.hash), found, signal, deps.restartPoints);
       deps.onRecord?.(found, opened.record);
       return opened;
     } catch (error) {

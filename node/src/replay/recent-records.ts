@@ -46,7 +46,9 @@ export class RecentRecords {
     const known = this.#heads.get(key);
     if (known !== undefined) return { ...known, url, timestamp, ...this.#unreadBody(key, known, source, read) };
     const opened = await read();
-    const { status, headers, length, contentId, fileVersion } = opened;
+    const { status, headers, length, contentId, fileVersion, body } = opened;
+    // Its body could not be read from a position.
+    if (body.from !== undefined) return opened;
     this.#heads.set(key, { status, headers, length, contentId, fileVersion }, bytesOf(headers));
     return opened;
   }

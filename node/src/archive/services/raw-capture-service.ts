@@ -3,6 +3,7 @@
 import type { Substitution } from "../../model/replay/substitution.ts";
 import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { CaptureRange, StoredCapture } from "../catalog/stored-capture.ts";
+import type { Body } from "../warc/record.ts";
 import type { CaptureQueryOutcome } from "./archive-outcomes.ts";
 import type { ShownArchive, View } from "./view.ts";
 
@@ -18,7 +19,7 @@ export interface RawCapture extends Substitution, AsyncDisposable {
   readonly headers: readonly (readonly [string, string])[];
   /** Length of the body in bytes; `undefined` if it is only known after reading. */
   readonly length: number | undefined;
-  readonly body: AsyncIterable<Uint8Array>;
+  readonly body: Body;
   /** Known when the body has been read, and only of a local capture. */
   readonly lacksLastChunk?: (() => boolean) | undefined;
   /** Tells its content from that of other captures with the same URL and time; absent if nothing does. */

@@ -200,7 +200,7 @@ export async function* reusedChunks(source: FileSource, start: number, end: numb
   }
 }
 
-async function readInto(source: ByteSource, position: number, buffer: Uint8Array): Promise<number> {
+export async function readInto(source: ByteSource, position: number, buffer: Uint8Array): Promise<number> {
   if (source.readInto !== undefined) return source.readInto(position, buffer);
   const part = await source.read(position, buffer.length);
   buffer.set(part);

@@ -13,9 +13,9 @@ import { type MemberCodec, MemberDamage, type MemberOutcome, MemberTruncated, ty
 import { startsRecord } from "./record-head.ts";
 import { zlibResult } from "./zlib-result.ts";
 
-const TRAILER_BYTES = 8;
-const DAMAGED = "gzip data damaged";
-const CUT = "gzip data cut off";
+export const TRAILER_BYTES = 8;
+export const DAMAGED = "gzip data damaged";
+export const CUT = "gzip data cut off";
 
 export const gzipCodec: MemberCodec = {
   name: "gzip",
@@ -57,7 +57,7 @@ function probeGzip(bytes: Uint8Array): boolean {
 }
 
 /** Bytes of the member's header, optional fields included; `undefined` when it does not end within `bytes`. */
-function gzipHeaderLength(bytes: Uint8Array): number | undefined {
+export function gzipHeaderLength(bytes: Uint8Array): number | undefined {
   const flags = bytes[3] ?? 0;
   let at = 10;
   if ((flags & 4) !== 0) at += 2 + (bytes[at] ?? 0) + ((bytes[at + 1] ?? 0) << 8);
@@ -80,7 +80,7 @@ function inflateWhole(stored: Uint8Array, head: number, maxDecoded: number): Mem
   return { kind: "whole", bytes, length: end + TRAILER_BYTES };
 }
 
-function trailerFits(trailer: Uint8Array, crc: number, length: number): boolean {
+export function trailerFits(trailer: Uint8Array, crc: number, length: number): boolean {
   const view = new DataView(trailer.buffer, trailer.byteOffset, TRAILER_BYTES);
   return view.getUint32(0, true) === crc && view.getUint32(4, true) === length % 2 ** 32;
 }

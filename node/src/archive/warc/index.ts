@@ -26,7 +26,7 @@ export { headerText, NO_VERSION, parseLength } from "./headers.ts";
 export { inspectRecord } from "./inspect-record.ts";
 export type { WantedRange } from "./member-records.ts";
 export { ONE_RECORD } from "./members.ts";
-export { decodeContent, openPayload } from "./payload.ts";
+export { decodeContent, openPayload, passedThrough } from "./payload.ts";
 export { peek, prepend } from "./peek.ts";
 export type {
   ArchiveEntry,

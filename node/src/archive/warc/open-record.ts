@@ -111,7 +111,7 @@ function asError(failure: unknown): Error {
   return failure instanceof Error ? failure : new Error("read failed", { cause: failure });
 }
 
-function recordOf(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
+export function recordOf(head: RecordHead, place: PendingPlace, block: RecordBlock): ArchiveRecord {
   return head.format === "warc" ? warcRecord(head, place, block) : arcRecord(head, place, block);
 }
 

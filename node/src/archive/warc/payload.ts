@@ -19,7 +19,7 @@ import { holdsHttp, httpHeadOf, isChunked } from "./http-block.ts";
 import { httpHeadLength } from "./http-head.ts";
 import { asOneChunk } from "./open-record.ts";
 import { peek, prepend } from "./peek.ts";
-import type { ArchiveRecord, HttpHead, RecordBlock } from "./record.ts";
+import type { ArchiveRecord, Body, HttpHead, RecordBlock } from "./record.ts";
 
 /** At most this many content codings are removed from one body; bodies normally have one. */
 const MAX_CODINGS = 3;
@@ -45,7 +45,7 @@ export interface OpenedPayload {
   /**
    * The body without its transfer coding but with its content codings, as payload digests cover it. Can be read once.
    */
-  readonly body: AsyncIterable<Uint8Array>;
+  readonly body: Body;
   /** Length of the body in bytes; `undefined` for a chunked one, whose length is not known before it is read. */
   readonly length: number | undefined;
   /** Known when the body has been read. */
@@ -54,12 +54,18 @@ export interface OpenedPayload {
 
 /** Reads the block up to the end of its HTTP head. */
 export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload> {
-  if (!holdsHttp(record)) return { http: undefined, body: record.block.chunks(), length: record.block.length };
-  const { bytes } = record.block;
+  const { bytes, chunksFrom } = record.block;
+  if (!holdsHttp(record))
+    return {
+      http: undefined,
+      body: chunksFrom ? bodyAfter(0, chunksFrom) : record.block.chunks(),
+      length: record.block.length,
+    };
   const { start, chunks } = bytes === undefined ? await headOf(record.block) : { start: bytes, chunks: undefined };
   const http = withOneCodingField(httpHeadOf(record, start));
-  const first = start.subarray(http?.length ?? 0);
-  const rest = chunks === undefined ? asOneChunk(first) : prepend(first, chunks);
+  const rest = chunksFrom
+    ? bodyAfter(http?.length ?? 0, chunksFrom)
+    : joined(start.subarray(http?.length ?? 0), chunks);
   if (http !== undefined && isChunked(http)) {
     let isCut = false;
     const body = dechunk(rest, () => {
@@ -69,6 +75,20 @@ export async function openPayload(record: ArchiveRecord): Promise<OpenedPayload>
   }
   return withTrueCodings({ http, body: rest, length: record.block.length - (http?.length ?? 0) });
 }
+
+const joined = (first: Uint8Array, chunks: AsyncIterator<Uint8Array> | undefined): Body =>
+  chunks === undefined ? asOneChunk(first) : prepend(first, chunks);
+
+const bodyAfter = (headBytes: number, chunksFrom: (position: number) => Body): Body => ({
+  [Symbol.asyncIterator]: () => chunksFrom(headBytes)[Symbol.asyncIterator](),
+  from: (position) => chunksFrom(headBytes + position),
+});
+
+/** For a step that passes the bytes on unchanged. */
+export const passedThrough = (body: Body, pass: (chunks: Body) => AsyncGenerator<Uint8Array, void>): Body => {
+  const { from } = body;
+  return from ? Object.assign(pass(body), { from: (position: number) => pass(from(position)) }) : pass(body);
+};
 
 /** @returns the chunks up to the one in which the HTTP head ends, joined, and those after it */
 async function headOf(block: RecordBlock): Promise<{ start: Uint8Array; chunks: AsyncIterator<Uint8Array> }> {

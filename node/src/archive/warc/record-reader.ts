@@ -5,15 +5,17 @@
  *
  * Memory is limited by the window and one block of at most `MAX_MEMORY_BLOCK`, whatever the file holds.
  */
+
 import { chunksFrom, SourceWindow } from "./byte-source.ts";
 import { MemberSearch, nextPlainRecord, SearchCosts } from "./damage-search.ts";
 import { DecodedStream, fillFor } from "./decoded-stream.ts";
 import { WarcError } from "./errors.ts";
 import { gzipCodec } from "./gzip-members.ts";
+import { blockIfLarge, type Points } from "./large-block.ts";
 import { MemberChain } from "./member-chain.ts";
 import { readMemberRecords, type WantedRange } from "./member-records.ts";
 import { type MemberCodec, MemberDamage, MemberTruncated, ONE_RECORD, WHOLE_FILE } from "./members.ts";
-import { openBlock, openRecord, type PendingPlace } from "./open-record.ts";
+import { openBlock, openRecord, type PendingPlace, recordOf } from "./open-record.ts";
 import { readPlainRecords } from "./plain-records.ts";
 import type { ArchiveEntry, ArchiveRecord, ByteSource, Compression, RecordPlace } from "./record.ts";
 import { readHead, START_BYTES, startsRecord, startsRecordHere } from "./record-head.ts";
@@ -111,8 +113,10 @@ export async function readRecordAt(
   source: ByteSource,
   place: Pick<RecordPlace, "offset" | "skip"> & { readonly length?: number },
   signal?: AbortSignal,
+  points?: Points,
 ): Promise<OpenedRecord> {
-  const { stream, isPlain } = await streamAt(source, place.offset);
+  const { stream, storage } = await streamAt(source, place.offset);
+  const isPlain = storage === "none";
   try {
     await moveTo(stream, place.skip, signal);
     const outcome = await fillFor(stream, readHead(stream));
@@ -120,6 +124,11 @@ export async function readRecordAt(
     const found: PendingPlace = { offset: place.offset, length: 0, skip: place.skip };
     const { head } = outcome;
     const isMeasured = isPlain && place.length !== undefined && place.length > head.length;
+    const block = blockIfLarge({ source, storage, points }, place, head);
+    if (block !== undefined) {
+      await stream.close();
+      return { record: recordOf(head, found, block), [Symbol.asyncDispose]: async () => {} };
+    }
     const steps = isMeasured
       ? openBlock(stream, head, found, { bytes: place.length - head.length })
       : openRecord(stream, head, found, isPlain);
@@ -178,7 +187,7 @@ async function moveTo(stream: DecodedStream, skip: number, signal: AbortSignal |
 
 interface StreamAt {
   readonly stream: DecodedStream;
-  readonly isPlain: boolean;
+  readonly storage: Compression;
 }
 
 async function streamAt(source: ByteSource, offset: number): Promise<StreamAt> {
@@ -186,16 +195,16 @@ async function streamAt(source: ByteSource, offset: number): Promise<StreamAt> {
   const first = await window.view(offset, START_BYTES);
   const isGzip = gzipCodec.startsAt(first);
   if (!isGzip && startsRecordHere(first))
-    return { stream: DecodedStream.ofChunks(chunksFrom(source, offset), offset), isPlain: true };
+    return { stream: DecodedStream.ofChunks(chunksFrom(source, offset), offset), storage: "none" };
   const isZstd = looksLikeZstd(first);
   if (!isZstd && !isGzip) throw new WarcError("NO_RECORD", { offset, reason: "no record here" });
   const codec = isZstd ? await zstdWithDictionary(window) : gzipCodec;
   const member = await codec.open(window, offset, ONE_RECORD);
   // Most records are one short member, with which the source ends (`endingWith`).
   if (member.kind === "whole" && offset + member.length === source.size)
-    return { stream: DecodedStream.ofBytes(member.bytes), isPlain: false };
+    return { stream: DecodedStream.ofBytes(member.bytes), storage: codec.name };
   const chain = new MemberChain(window, codec, offset, ONE_RECORD);
-  return { stream: DecodedStream.ofChunks(chain.chunks(member), 0), isPlain: false };
+  return { stream: DecodedStream.ofChunks(chain.chunks(member), 0), storage: codec.name };
 }
 
 /** The dictionary, if any, is in the file's first frame. */

@@ -39,6 +39,14 @@ export interface RecordBlock {
   readonly bytes: Uint8Array | undefined;
   /** Throws `WarcError` `BLOCK_DAMAGED` when it meets damaged stored bytes. Earlier chunks stay valid. */
   chunks(): AsyncIterable<Uint8Array>;
+  /** Of a large record that was opened by its place. It can be read any number of times, from any position. */
+  readonly chunksFrom?: (position: number) => AsyncIterable<Uint8Array>;
+}
+
+/** Code that changes a body makes a new one, and so drops `from`. */
+export interface Body extends AsyncIterable<Uint8Array> {
+  /** Use it in place of the whole body. It may begin with empty chunks. */
+  readonly from?: ((position: number) => AsyncIterable<Uint8Array>) | undefined;
 }
 
 /**

@@ -23,6 +23,8 @@ import type {
 import { localView, type View } from "../../archive/services/view.ts";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
+import { passedThrough } from "../../archive/warc/index.ts";
+import type { RestartPoints } from "../../archive/warc/large-block.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import { BusyFiles } from "../../replay/busy-files.ts";
@@ -39,6 +41,7 @@ import { RecentRecords } from "../../replay/recent-records.ts";
 import { nearestCapture } from "../../replay/shown-capture.ts";
 
 interface Parts {
+  readonly restartPoints?: RestartPoints | undefined;
   readonly index: CaptureIndex;
   readonly integrity: Pick<FileIntegrity, "open" | "suspect"> & {
     readonly damaged: Pick<FileIntegrity["damaged"], "has" | "size">;
@@ -319,7 +322,7 @@ function listed({
   return { collection, timestamp, url, mime, status, digest, file: original ?? hash, ...(redirect && { redirect }) };
 }
 
-function captureService({ integrity }: Parts, reading: (view: View) => Reading): RawCaptureService {
+function captureService({ integrity, restartPoints }: Parts, reading: (view: View) => Reading): RawCaptureService {
   const files = new BusyFiles(integrity.open);
   const recent = new RecentRecords(integrity.damaged);
   return {
@@ -337,7 +340,7 @@ function captureService({ integrity }: Parts, reading: (view: View) => Reading):
       };
       try {
         const preferred = preferringIntact(preferringCopies(captures, integrity.damaged), integrity.damaged);
-        const deps = { captures: preferred, scopeOf: () => scope, open, recent, reported };
+        const deps = { captures: preferred, scopeOf: () => scope, open, recent, restartPoints, reported };
         const capture = await nearestCapture(
           deps,
           scope.name,
@@ -346,7 +349,7 @@ function captureService({ integrity }: Parts, reading: (view: View) => Reading):
         );
         // Other files may have been opened after the one with its body.
         const ofBody = (error: unknown) => reported(error, capture?.contentId?.split(" ").at(-3));
-        return capture && { ...capture, body: withErrors(capture.body, ofBody) };
+        return capture && { ...capture, body: passedThrough(capture.body, (chunks) => withErrors(chunks, ofBody)) };
       } catch (error) {
         throw reported(error);
       }

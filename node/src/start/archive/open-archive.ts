@@ -47,6 +47,7 @@ import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import { TrialList } from "../../archive/trials/trial-list.ts";
+import { RestartPoints } from "../../archive/warc/large-block.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { HiddenConversions } from "../../archive/withdrawals/hidden-conversions.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";
@@ -198,6 +199,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   );
   const totals = (signal?: AbortSignal) => index.read("totals", undefined as never, signal);
   const withdrawalCounts = new WithdrawalCounts();
+  const restartPoints = new RestartPoints();
   const room = new Room({
     config,
     index,
@@ -206,7 +208,7 @@ export function openArchive(parts: ArchiveParts): Archive {
   });
   const ingest = createIngest(
     parts,
-    { blobs, room, index, integrity, parser, fullText, fileEvents, withdrawalCounts },
+    { blobs, room, index, integrity, parser, fullText, fileEvents, withdrawalCounts, restartPoints },
     {
       beforeCommit: async (collection, arriving): Promise<void> => {
         await collectionHistory.beforeFile(collection);
@@ -416,6 +418,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       withdrawnPages,
       erasureStore,
       conversions,
+      restartPoints,
       recordIds,
       lacksFiles,
       withdrawalCounts,
@@ -487,7 +490,11 @@ function createIngest(
     fullText,
     fileEvents,
     withdrawalCounts,
-  }: Pick<Engines, "blobs" | "room" | "index" | "integrity" | "fullText" | "fileEvents" | "withdrawalCounts"> & {
+    restartPoints,
+  }: Pick<
+    Engines,
+    "blobs" | "room" | "index" | "integrity" | "fullText" | "fileEvents" | "withdrawalCounts" | "restartPoints"
+  > & {
     readonly parser: ArchiveParser;
   },
   hooks: Pick<IngestDeps, "beforeCommit" | "afterCommit" | "onUnfinished" | "noteLonger">,
@@ -505,6 +512,7 @@ function createIngest(
     },
     withdrawn: (collection, isReplaced) => {
       withdrawalCounts.add(collection, "files");
+      restartPoints.clear();
       fullText.withdrew(isReplaced);
       fileEvents.notify();
     },

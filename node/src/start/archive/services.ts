@@ -42,6 +42,7 @@ import { Trash } from "../../archive/trash-and-expiry/trash.ts";
 import { TrialFiles } from "../../archive/trials/trial-files.ts";
 import type { TrialList } from "../../archive/trials/trial-list.ts";
 import { Trials } from "../../archive/trials/trials.ts";
+import type { RestartPoints } from "../../archive/warc/large-block.ts";
 import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import { FileReasons } from "../../archive/withdrawals/file-reasons.ts";
 import {
@@ -109,6 +110,7 @@ export interface Engines extends FileEngines {
   readonly erasureStore: ErasureStore;
   readonly recordIds: RecordIds;
   readonly conversions: HiddenConversions;
+  readonly restartPoints: RestartPoints;
   readonly lacksFiles: LacksFiles;
   readonly settings: Settings;
   readonly withdrawalCounts: WithdrawalCounts;

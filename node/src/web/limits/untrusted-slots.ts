@@ -2,11 +2,13 @@
  * Limits how many files untrusted callers read at once, per address group and in total. A slow reader keeps its slot
  * until another caller needs it; its connection is then closed, and it can resume with a range request.
  */
+
 import { Semaphore } from "../../platform/limits/semaphore.ts";
 import { addressGroup } from "../../protocol/address-group.ts";
 import { FairShare, type ShareLimits } from "./fair-share.ts";
 import { RequestCounts, type SharedCounter } from "./request-counts.ts";
 import { onSpareCapacity } from "./spare-capacity.ts";
+import { WaitingResponses } from "./waiting-responses.ts";
 
 export interface SlotLimits {
   readonly perGroup: number;
@@ -47,6 +49,8 @@ export interface UntrustedLimits {
   readonly peerCaptures: UntrustedSlots;
   /** Captures that are in memory until they are sent. */
   readonly longPages: UntrustedSlots;
+  /** All other captures. */
+  readonly waiting: WaitingResponses;
 }
 
 /** Enough to use the disk while some wait for peers. A browser with an old HTTP version requests six files at once. */
@@ -137,6 +141,7 @@ export function createUntrustedLimits(monotonicMs: () => number, counter?: Share
     files: new UntrustedSlots(FILES, monotonicMs),
     packages: new UntrustedSlots(PACKAGES, monotonicMs),
     peerCaptures: new UntrustedSlots(PEER_CAPTURES, monotonicMs),
+    waiting: new WaitingResponses(),
     longPages: new UntrustedSlots(LONG_PAGES, monotonicMs),
   };
 }

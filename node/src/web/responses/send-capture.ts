@@ -94,7 +94,7 @@ async function sendPart(
   reply.code(206);
   reply.header("Content-Range", `bytes ${range.start}-${range.end}/${size}`);
   reply.header("Content-Length", range.end - range.start + 1);
-  return sendStream(reply, partOf(opened.body, range));
+  return sendStream(reply, partOf(opened.body, range, signal));
 }
 
 async function reopenOrThrow(reopen: () => Promise<RawCapture | undefined>): Promise<RawCapture> {
@@ -122,9 +122,14 @@ async function measureLength(capture: RawCapture, maxBytes: number, signal: Abor
   return length;
 }
 
-async function* partOf(body: AsyncIterable<Uint8Array>, { start, end }: ByteRange): AsyncGenerator<Uint8Array, void> {
-  let position = 0;
-  for await (const chunk of body) {
+async function* partOf(
+  body: RawCapture["body"],
+  { start, end }: ByteRange,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
+  let position = body.from === undefined ? 0 : start;
+  for await (const chunk of body.from?.(start) ?? body) {
+    signal.throwIfAborted();
     const part = chunk.subarray(Math.max(0, start - position), Math.max(0, end + 1 - position));
     position += chunk.length;
     if (part.length > 0) yield part;

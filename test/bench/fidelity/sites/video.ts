@@ -7,7 +7,7 @@ import { until } from "./reader.ts";
 export const MEDIA_HOST = "media.streams.example";
 export const FILM_SECONDS = 120;
 
-const PINS = ["ffmpeg=9.0.2"];
+export const FFMPEG = ["ffmpeg=9.0.2"];
 const ENCODING = `-f lavfi -i testsrc=size=320x180:rate=10 -f lavfi -i sine=sample_rate=22050 -t ${FILM_SECONDS}
   -map 0 -map 0 -c:v libx264 -preset ultrafast -pix_fmt yuv420p -g 20 -b:v:0 120k -b:v:1 40k -s:v:1 160x90
   -c:a aac -b:a 24k`.split(/\s+/);
@@ -22,8 +22,8 @@ const FORMATS = {
 /** @returns the folder with `film.m3u8` or `film.mpd` */
 export function encodeFilm(format: keyof typeof FORMATS): Promise<string> {
   const options = [...ENCODING, ...FORMATS[format]];
-  return cachedFolder(format, [PINS, options], async (folder) => {
-    await run(folder, [join(await condaPackages(PINS), "ffmpeg"), "-loglevel", "error", ...options]);
+  return cachedFolder(format, [FFMPEG, options], async (folder) => {
+    await run(folder, [join(await condaPackages(FFMPEG), "ffmpeg"), "-loglevel", "error", ...options]);
   });
 }
 

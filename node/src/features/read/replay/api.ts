@@ -10,7 +10,7 @@
 import type { FastifyPluginAsyncTypebox } from "@fastify/type-provider-typebox";
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
 import Type from "typebox";
-import { ANONYMOUS } from "../../../archive/caller.ts";
+import { ANONYMOUS, isKnownOrMember } from "../../../archive/caller.ts";
 import type { ViewReader } from "../../../archive/reader.ts";
 import type { MissingArchive } from "../../../archive/services/archive-outcomes.ts";
 import type { PageService } from "../../../archive/services/page-service.ts";
@@ -35,6 +35,7 @@ import {
 } from "../../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
+import type { WaitingResponses } from "../../../web/limits/waiting-responses.ts";
 import { keepLocation, originOf } from "../../../web/links.ts";
 import type { Logins } from "../../../web/login/logins.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
@@ -67,7 +68,7 @@ import { memoryDatabaseRoutes } from "./memory-database.ts";
 export interface CaptureRoutesOptions extends ViewOptions {
   readonly pages: Pick<PageService, "browsable" | "build" | "requestUrl">;
   readonly logins?: Pick<Logins, "readTicket"> | undefined;
-  readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages">;
+  readonly untrusted: Pick<UntrustedLimits, "peerCaptures" | "longPages" | "waiting">;
   /** Default: that of the listener. */
   readonly pathPrefix?: string;
   /** Bytes that the headers of a capture may take. Default: what proxies accept. */
@@ -84,6 +85,10 @@ export interface CaptureRoutesOptions extends ViewOptions {
 const SHORT_BYTES = 1024 ** 2;
 /** Bytes per slot for a larger body. Rewriting all URLs can triple the size of a page. */
 const BYTES_PER_SLOT = 16 * 1024 ** 2;
+/** The buffers of a socket take a response of this length. */
+const SENT_AT_ONCE_BYTES = 64 * 1024;
+/** The memory of a body that cannot be read from a position. */
+const STREAM_BYTES = 2 * 1024 ** 2;
 /** The redirect that keeps method and body. */
 const SAME_REQUEST = 307;
 const STAMP = /^(\d{1,14})([a-z]{2,3})_$/;
@@ -508,7 +513,10 @@ export async function takeCaptureSlots(
 ): Promise<void> {
   const { heldBy, bytesInMemory = 0 } = capture;
   const isLong = bytesInMemory > SHORT_BYTES;
-  if (!isLong && (heldBy === undefined || capture.bytesInMemory !== undefined)) return;
+  if (!isLong && (heldBy === undefined || capture.bytesInMemory !== undefined)) {
+    if (!isKnownOrMember(callerOf(request))) countWaiting(reply, capture, untrusted.waiting);
+    return;
+  }
   const slots = { untrusted: isLong ? untrusted.longPages : untrusted.peerCaptures };
   const slotCount = isLong ? Math.ceil(bytesInMemory / BYTES_PER_SLOT) : 1;
   try {
@@ -517,6 +525,14 @@ export async function takeCaptureSlots(
     await capture[Symbol.asyncDispose]();
     throw error;
   }
+}
+
+function countWaiting(
+  { raw }: FastifyReply,
+  { body, bytesInMemory, length = bytesInMemory ?? STREAM_BYTES }: RawCapture,
+  waiting: WaitingResponses,
+): void {
+  if (length > SENT_AT_ONCE_BYTES && !raw.destroyed) waiting.add(raw, body.from ? 0 : Math.min(length, STREAM_BYTES));
 }
 
 /** Sets any status that can be sent. Fastify itself accepts only standard ones. */

@@ -15,8 +15,13 @@ import {
 } from "./exchange.ts";
 import { endedFailure, siteFailure } from "./site-failure.ts";
 
-/** A download gets one window per round trip. But each of hundreds of responses may also hold that much in memory. */
-const WINDOW_BYTES = { stream: 256 * 1024, connection: 16 * 1024 ** 2 };
+/**
+ * A response gets one window per round trip, and may hold that much in memory. So only a few connections at a time have the wide one,
+ * while they carry a download.
+ */
+const WINDOW_BYTES = { stream: 256 * 1024, wide: 4 * 1024 ** 2, connection: 16 * 1024 ** 2 };
+const MAX_WIDE = 4;
+const wide = new Set<ClientHttp2Session>();
 const MAX_FIELDS = 2_000;
 const HTTP1_ONLY = /^(?:host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade|te|http2-settings)$/;
 /** With these codes, the server states that it has not processed the request. */
@@ -70,7 +75,7 @@ export class Http2Connection implements Connection {
     const status = Number(field(":status"));
     const length = hasBody(request.method, status) ? Number(field("content-length")) : 0;
     const fields = all.filter(([name]) => !name.startsWith(":"));
-    const body = bodyOf({ stream, reader, length }, deadlines.silenceMs, signal);
+    const body = bodyOf({ stream, reader, length, onLong: () => this.#widen() }, deadlines.silenceMs, signal);
     return { version: "1.1", status, statusText: STATUS_CODES[status] ?? "", fields, protocol: "h2", body };
   }
 
@@ -85,9 +90,18 @@ export class Http2Connection implements Connection {
     clearTimeout(this.#idleTimer);
     stream.once("close", () => {
       this.#running -= 1;
-      if (this.#running === 0) this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
+      if (this.#running > 0) return;
+      this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
+      if (wide.delete(this.#session) && this.isReady)
+        this.#session.settings({ initialWindowSize: WINDOW_BYTES.stream });
     });
     return stream;
+  }
+
+  #widen(): void {
+    if (wide.has(this.#session) || wide.size >= MAX_WIDE || !this.isReady || this.#running === 0) return;
+    wide.add(this.#session);
+    this.#session.settings({ initialWindowSize: WINDOW_BYTES.wide });
   }
 
   /** The HTTP/2 library refuses some responses that browsers accept, so HTTP/1.1 gets a chance too. */
@@ -110,10 +124,12 @@ interface Incoming {
   readonly reader: ByteReader;
   /** As stated; `NaN` if it is not. */
   readonly length: number;
+  /** Called for each chunk of a body that needs more than two windows. */
+  readonly onLong: () => void;
 }
 
 async function* bodyOf(
-  { stream, reader, length }: Incoming,
+  { stream, reader, length, onLong }: Incoming,
   silenceMs: number,
   signal: AbortSignal,
 ): WireResponse["body"] {
@@ -121,6 +137,7 @@ async function* bodyOf(
   try {
     for (let chunk = await reader.read(silenceMs); chunk !== undefined; chunk = await reader.read(silenceMs)) {
       size += chunk.length;
+      if (Math.max(size, length || 0) > 2 * WINDOW_BYTES.stream) onLong();
       yield chunk;
     }
     if (size === length) return undefined;
