@@ -7,8 +7,13 @@ import { Pdfium } from "./pdfium.ts";
 /** `FPDF_ERR_PASSWORD` and `FPDF_ERR_SECURITY`. */
 const LOCKED = new Set([4, 5]);
 const ANNOTATION = { link: 2, popup: 16, file: 17, widget: 20 } as const;
-/** The library leaves typographic quotes at the end of a printed address. */
-const CLOSING = /[’”“»«›‹][.,;:]?$/;
+/** The library leaves these at the end of a printed address. */
+const CLOSING = /[’”“»«›‹.,;:!?]{1,4}$/;
+const SCHEME = /^https?:\/\//i;
+/** Without `mailto:`, it would pass for a relative address. */
+const MAIL = /^[^/?#@]+@[^/]+$/;
+/** Of a file on the author's computer. */
+const ABSOLUTE_PATH = /^[/\\]/;
 /** Far longer than any book. */
 export const MAX_PAGES = 10_000;
 /** The library keeps what it has read, pictures too, until the document is closed. */
@@ -88,14 +93,22 @@ export class PdfDocument {
     const [api, { pdfium }] = [this.#api, this];
     const [position, link] = [pdfium.out, pdfium.out + 4];
     pdfium.bytes.writeInt32LE(0, position);
-    while (api.FPDFLink_Enumerate(page, position, link) !== 0)
-      add(this.#addressOf(api.FPDFLink_GetAction(pdfium.bytes.readUInt32LE(link))));
+    const linked = new Set<string>();
+    while (api.FPDFLink_Enumerate(page, position, link) !== 0) {
+      const address = this.#addressOf(api.FPDFLink_GetAction(pdfium.bytes.readUInt32LE(link)));
+      add(address);
+      linked.add(address.replace(SCHEME, ""));
+    }
     const text = api.FPDFText_LoadPage(page);
     const printed = api.FPDFLink_LoadWebLinks(text);
     // This function counts characters instead of bytes.
     const urlOf = (at = 0, to = 0, size = 0) => 2 * api.FPDFLink_GetURL(printed, at, to, size / 2);
-    for (let at = 0, count = api.FPDFLink_CountWebLinks(printed); at < count; at += 1)
-      add(pdfium.string(urlOf, at).replace(CLOSING, ""));
+    for (let at = 0, count = api.FPDFLink_CountWebLinks(printed); at < count; at += 1) {
+      const address = pdfium.string(urlOf, at).replace(CLOSING, "");
+      const start = address.replace(SCHEME, "");
+      // The text of a link may go on in the next line.
+      if (!linked.values().some((whole) => whole.startsWith(start))) add(address);
+    }
     api.FPDFLink_CloseWebLinks(printed);
     api.FPDFText_ClosePage(text);
   }
@@ -154,7 +167,8 @@ export class PdfDocument {
 
   #addressOf(action: number): string {
     const uri = this.pdfium.byteString(this.#api.FPDFAction_GetURIPath, this.#handle, action);
-    return uri || this.pdfium.byteString(this.#api.FPDFAction_GetFilePath, action);
+    const path = this.pdfium.byteString(this.#api.FPDFAction_GetFilePath, action);
+    return MAIL.test(uri) || ABSOLUTE_PATH.test(path) ? "" : uri || path;
   }
 
   #entry(annotation: number, key: string): string {

@@ -13,6 +13,22 @@ test.each<[string, Partial<PdfSpec>, readonly string[]]>([
   ["a chapter", { chapters: ["One", "Two"], chapterAction: "/S /GoToR /F (1.pdf) /D [0 /Fit]" }, ["1.pdf"]],
   ["a printed address", { pages: [[], ["See https://a.example/x.pdf, too."]] }, ["https://a.example/x.pdf"]],
   ["a quotation", { pages: [["«https://a.example/x»"]] }, ["https://a.example/x"]],
+  [
+    "a list",
+    { pages: [["See https://a.example/p3.html; or"], ["https://a.example/p4?a=1!"]] },
+    ["https://a.example/p3.html", "https://a.example/p4?a=1"],
+  ],
+  [
+    "a link whose text wraps",
+    {
+      pages: [["See https://a.example/long_", "name.html"]],
+      links: ["/S /URI /URI (https://a.example/long_name.html)"],
+    },
+    ["https://a.example/long_name.html"],
+  ],
+  ["a path on the host", { links: ["/S /URI /URI (/@ann/1.pdf)"] }, ["/@ann/1.pdf"]],
+  ["a mail", { links: ["/S /URI /URI (info@x.example)"] }, []],
+  ["a file of its author", { links: ["/S /Launch /F (/C/Users/ann/Desktop/draft.docx)"] }, []],
   ["a script", { links: ["/S /JavaScript /JS (app.launchURL\\('x'\\))"] }, []],
 ])("finds the address of %s", async (_name, spec, links) => {
   expect(await read(spec)).toEqual({ links });

@@ -45,7 +45,9 @@ test("links are followed within the scope, however the PDF is sent, unless they 
   const { papers, report } = await crawl(
     {
       "/robots.txt": "User-agent: *\nDisallow: /in/closed",
-      "/in/": '<a href="a.pdf">a</a><a href="get?1">b</a><a href="zipped.pdf">c</a><embed src="shown.pdf">',
+      "/in/":
+        '<a href="a.pdf">a</a><a href="get?1">b</a><a href="zipped.pdf">c</a><embed src="shown.pdf"><a href="get?2">d</a>',
+      "/in/get?2": sent(pdfFile(linking("paper-6")), { "content-type": "text/html" }),
       "/in/a.pdf": sent(pdfFile(linking("paper-1#top", "/out/paper", "closed-paper", "secret-paper", "next.pdf"))),
       "/in/next.pdf": sent(pdfFile({ ...linking("paper-2"), picture: randomBytes(200_000) })),
       "/in/get?1": sent(pdfFile(linking("paper-3")), { "content-type": "application/octet-stream" }),
@@ -54,9 +56,14 @@ test("links are followed within the scope, however the PDF is sent, unless they 
     },
     { exclude: ["secret"], linkedPages: true },
   );
-  expect(papers).toEqual([1, 2, 3, 4, 5].map((number) => `/in/paper-${number}`));
+  expect(papers).toEqual([1, 2, 3, 4, 5, 6].map((number) => `/in/paper-${number}`));
   expect(report).toMatchObject({ excluded: 2, failed: 0 });
   expect(report?.omissions).toBeUndefined();
+});
+
+test("a crawl that follows no link loses nothing by a damaged PDF", async () => {
+  const { report } = await crawl({ "/in/": sent(Buffer.from("%PDF-1.7\nnothing")) }, { scope: "Page" });
+  expect([report?.captured, report?.omissions, report?.incomplete]).toEqual([1, undefined, undefined]);
 });
 
 test("links beyond the depth, and a PDF that cannot be read, are reported", async () => {

@@ -5,7 +5,7 @@ import { omissionOf } from "../../../search/documents/errors.ts";
 import type { DocumentLinks } from "../../../search/documents/pdf-links.ts";
 import type { FetchedPage } from "../fetch/fetched-page.ts";
 import type { Target } from "../frontier/targets.ts";
-import { decodedBody, documentLinks, type FollowRules, headOf, isHtml, type PageAnalysis } from "./page-links.ts";
+import { decodedBody, documentLinks, type FollowRules, headOf, type PageAnalysis } from "./page-links.ts";
 import { declaredFormat, resolved } from "./references.ts";
 
 /** For a PDF with a content coding, which is decoded in memory. */
@@ -27,7 +27,9 @@ export class PdfLinks {
     const { links, omission } = await this.#read(page, signal);
     const { embedded: pages, omissions } = resolved(links, page.url);
     const unread =
-      omission === undefined ? [] : [{ kind: "page-unread", links: 0, detail: `PDF: ${omission}` } as const];
+      omission === undefined || following.maxDepth === 0
+        ? []
+        : [{ kind: "page-unread", links: 0, detail: `PDF: ${omission}` } as const];
     const references = { embedded: [], pages, omissions: [...omissions, ...unread], source: { referrer: page.url } };
     const linked = documentLinks(page, references, target, { ...following, linkedPages: false }, 0);
     return { ...found, links: linked.links, tooDeep: linked.tooDeep, omissions: linked.omissions };
@@ -45,10 +47,10 @@ export class PdfLinks {
   }
 }
 
-/** Downloads often have a general type, so the bytes decide. A truncated PDF is reported as such, and read when it is complete. */
+/** Downloads often have a general or wrong type, so the bytes decide. A truncated PDF is reported as such, and read when it is complete. */
 async function isWholePdf(page: FetchedPage): Promise<boolean> {
   const type = fieldOf(page.headers, "content-type") ?? "";
-  if (page.status !== 200 || page.isCut || isHtml(page) || declaredFormat(type) !== undefined) return false;
+  if (page.status !== 200 || page.isCut || declaredFormat(type) !== undefined) return false;
   // Readers allow other bytes before the header, but a ZIP file may have a PDF there.
   return (/pdf/i.test(type) ? /%PDF-/ : /^\s*%PDF-/).test(await headOf(page));
 }
