@@ -135,3 +135,31 @@ test("a file that an earlier program has indexed without schemes is read again, 
     .toEqual([expect.stringContaining("http://rook.example/open")]);
   await expect.poll(() => after.search("caws"), { timeout: 20_000 }).toEqual(["http://rook.example/open"]);
 });
+
+test("an ARC file whose pages an earlier program took for damage is read again, once", async () => {
+  await using folder = await tempDir("arc-schemes");
+  const file = Buffer.concat([arcFile("jay.example/", "<p>The jay calls.</p>"), Buffer.from("real damage\n")]);
+  const catalog = () => new DatabaseSync(dataFiles(folder.path).catalog);
+  {
+    await using first = await startTestNode({ dataDir: folder.path });
+    await using before = new NodeArchive(first);
+    await before.upload(file);
+  }
+  {
+    using earlier = catalog();
+    earlier.exec(`UPDATE captures SET url = 'http://jay.example/lost';
+      DROP INDEX blobs_outdated; ALTER TABLE blobs DROP COLUMN outdated`);
+  }
+  {
+    await using second = await startTestNode({ dataDir: folder.path });
+    await using after = new NodeArchive(second);
+    await expect
+      .poll(() => after.cdx("jay.example/"), { timeout: 20_000 })
+      .toEqual([expect.stringMatching(/http:..jay.example\/[" ]/)]);
+  }
+  using later = catalog();
+  const files = () => later.prepare("SELECT sequence, outdated, damaged_ranges FROM blobs").all();
+  const read = files();
+  await (await startTestNode({ dataDir: folder.path })).stop();
+  expect([read, files()]).toMatchObject([[{ outdated: 0, damaged_ranges: 1 }], read]);
+}, 60_000);
