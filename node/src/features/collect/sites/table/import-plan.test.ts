@@ -76,6 +76,9 @@ test.each([
   ["b.example c.example.org,B,", "one address"],
   ["b.example/club (old),B,", "has a space"],
   ["b.example/a.pdf see b.pdf,B,", "has a space"],
+  ["https://h.example/news see index.html,B,", "has a space"],
+  ["h.example/news siehe Plan.pdf,B,", "has a space"],
+  ["h.example/news index.html,B,", "has a space"],
   ["b.example/club/ see rules.pdf,B,", "has a space"],
   ["https://ann:secret@b.example,B,", "password"],
   ["b.example,B,fortnightly", 'frequency: "fortnightly" is not one of'],
@@ -107,6 +110,19 @@ test("a repeated row is invalid if each of the two has something of its own", ()
 });
 
 test.each([
+  ["a.example/#/choir", "a.example/#/club", 1],
+  ["a.example", "a.example/#/club", 1],
+  ["a.example/Club", "a.example/club", 1],
+  ["a.example/club.php?id=A", "a.example/club.php?id=a", 1],
+  ["a.example/Club", "a.example/Club/index.html#top", 0],
+])("the rows %s and %s have %i conflicts", (first, second, invalid) => {
+  const { rows, ...counts } = imported(`URL\n${first}\n${second}`);
+  expect(counts).toMatchObject({ added: 1, invalid });
+  expect(rows[1]?.problem).toBe(invalid ? "the same site as in line 2, with other values" : undefined);
+});
+
+test.each([
+  ["a.example/Haus am See.pdf", "https://a.example/Haus%20am%20See.pdf"],
   ["https://a.example/files/Annual Report 2020.pdf", "https://a.example/files/Annual%20Report%202020.pdf"],
   ["a.example/Our Files/Plan (new).docx", "https://a.example/Our%20Files/Plan%20(new).docx"],
   ["http://a.example/the choir.html?lang=de", "http://a.example/the%20choir.html?lang=de"],

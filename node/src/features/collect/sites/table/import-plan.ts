@@ -124,13 +124,17 @@ function cellsIn(row: Row, columns: readonly ReadColumn[]): Cells {
   return cells;
 }
 
+/** Shows that the name of a file belongs to a remark after the address. */
+const REMARK = /\s(?:\(?(?:see|siehe|cf\.|vgl\.|→):?\s|index\.\w+$)/;
+
 function siteIn(cell: string): ParsedSite {
   if (cell === "") return { problem: "the row has no address" };
   if (cell.length > MAX_CELL_CHARS) return { problem: SKIP_REASONS["too-long"] };
   const [first, second] = entriesOfField(cell);
   if (first === undefined || second !== undefined) return { problem: "use one address for each site" };
   if (!isUrl(first)) return { problem: SKIP_REASONS[first.reason] };
-  const hasRemark = /\s/.test(cell) && first.url.includes("%20") && withSpaces(cell) === undefined;
+  const hasRemark =
+    /\s/.test(cell) && first.url.includes("%20") && (REMARK.test(cell) || withSpaces(cell) === undefined);
   return hasRemark
     ? { problem: "the address has a space: remove the remark, or write the space as %20" }
     : parseSite(first.url);
@@ -187,11 +191,19 @@ function withoutRepetitions(rows: readonly ReadRow[]): readonly ReadRow[] {
   return [...kept];
 }
 
-function addsNothing({ cells, marks }: ReadRow, other: ReadRow): boolean {
+/** The address of a site ignores routes and upper case, which servers do not. One path may go on, as with `/index.html`. */
+function hasSameStart(typed: string, other: string): boolean {
+  const startOf = (cell: string) => new URL(entriesOfField(cell).find(isUrl)?.url ?? "");
+  const [one, two] = [startOf(typed), startOf(other)];
+  const agrees = (part: "pathname" | "search") => one[part].startsWith(two[part]) || two[part].startsWith(one[part]);
+  return one.hash === two.hash && agrees("pathname") && agrees("search");
+}
+
+function addsNothing({ typed, cells, marks }: ReadRow, other: ReadRow): boolean {
   const url = siteIn(other.typed).url ?? "";
   const filled = Object.fromEntries(Object.entries(cells).filter(([, text]) => text !== ""));
   const hasValues = isDeepStrictEqual(patchOf({ ...other.cells, ...filled }, {}, url), patchOf(other.cells, {}, url));
-  return hasValues && marks.every((mark) => other.marks.includes(mark));
+  return hasValues && hasSameStart(typed, other.typed) && marks.every((mark) => other.marks.includes(mark));
 }
 
 /** Describes a row's planned effect for the report of the import. @returns `undefined` if the row changes nothing */
