@@ -304,10 +304,11 @@ export class Comparisons implements Component {
    */
   async #queueRecounts(collection: string, writer: string | undefined): Promise<void> {
     const results = (await this.list([collection], writer)).toSorted((a, b) => a.timestamp.localeCompare(b.timestamp));
-    for (const { url, timestamp, crawl, viewedAt, missing } of new Map(results.map((one) => [one.url, one])).values()) {
+    const latest = new Map(results.map((one) => [one.url, one]));
+    for (const { url, timestamp, crawl, viewedAt, missing, mode } of latest.values()) {
       const page = { collection, url, timestamp, crawl, viewedAt };
       if (missing === 0 || this.isWaiting(page) || this.#waiting.size >= MAX_WAITING) continue;
-      this.#waiting.set(pageKey(page), { ...page, isRecount: true });
+      this.#waiting.set(pageKey(page), { ...page, isThorough: mode !== undefined, isRecount: true });
     }
   }
 
@@ -382,31 +383,43 @@ export class Comparisons implements Component {
   }
 
   /** @returns false if the page has to wait for a browser */
-  async #comparePage({ isThorough = false, isRecount, ...page }: WaitingPage, parts: ComparingParts): Promise<boolean> {
+  async #comparePage(waiting: WaitingPage, parts: ComparingParts): Promise<boolean> {
+    const { isThorough: _, isRecount, ...page } = waiting;
     const signal = anySignal([this.#lifetime.signal, AbortSignal.timeout(PAGE_MS)]);
-    const { missingResources } = this.#parts.services;
-    const about = { ...page, missing: 0, comparedAt: new Date().toISOString() };
     try {
       const before = isRecount ? await this.#store.of(page) : undefined;
       const now = before && (await this.missingResources.of(localView(page.collection), page, signal));
       if (before !== undefined && now?.missing.length === before.missing) return true;
-      const picture = await this.#recorded(page, "view", signal);
-      const needsBrowser = picture !== undefined || isThorough || before?.mode !== undefined;
-      const permit = needsBrowser ? parts.browser() : undefined;
-      if (needsBrowser && permit === undefined) return false;
-      const { preview, requests, ...seen } =
-        permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
-      const found = await missingResources.of(localView(page.collection), { ...page, requests }, signal);
-      if (found === undefined) {
-        await this.#store.remove([page]);
-        return true;
-      }
-      const requested = permit && found.missing.filter(({ isRequested }) => isRequested).length;
-      await this.#store.add({ ...about, ...seen, missing: found.missing.length, requested }, { preview, requests });
+      return await this.#check(waiting, parts, signal);
     } catch (error) {
       this.#lifetime.signal.throwIfAborted();
-      await this.#store.add({ ...about, trouble: messageOf(error) });
+      if (isRecount) this.#parts.logger.warn({ err: error }, "could not count the missing resources of a page again");
+      else
+        await this.#store.add({ ...page, missing: 0, comparedAt: new Date().toISOString(), trouble: messageOf(error) });
+      return true;
     }
+  }
+
+  async #check({ isThorough = false, isRecount, ...page }: WaitingPage, parts: ComparingParts, signal: AbortSignal) {
+    const about = { ...page, comparedAt: new Date().toISOString() };
+    const picture = await this.#recorded(page, "view", signal);
+    const needsBrowser = picture !== undefined || isThorough;
+    const permit = needsBrowser ? parts.browser() : undefined;
+    if (needsBrowser && permit === undefined) return false;
+    const { preview, requests, ...seen } =
+      permit === undefined ? NOT_OPENED : await this.#open({ page, picture, isThorough, permit }, parts, signal);
+    if (isRecount && seen.trouble !== undefined) throw new Error(seen.trouble);
+    const found = await this.#parts.services.missingResources.of(
+      localView(page.collection),
+      { ...page, requests },
+      signal,
+    );
+    if (found === undefined) {
+      await this.#store.remove([page]);
+      return true;
+    }
+    const requested = permit && found.missing.filter(({ isRequested }) => isRequested).length;
+    await this.#store.add({ ...about, ...seen, missing: found.missing.length, requested }, { preview, requests });
     return true;
   }
 
