@@ -33,6 +33,7 @@ test("three failed pictures count as three, and as none after a successful retry
   const { stdout, stderr } = await runNodeCommand("crawl", `${site.url}/`, "--scope", "Host", "--data", node.dataDir);
   expect.soft(stdout + stderr).toContain("3 failed");
   expect.soft(stdout + stderr).toContain("2 × picture, style or other resource with an error status");
+  expect.soft(stdout + stderr).toContain(`${site.url}/1.png`);
   await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 4 }] });
 
   isRepaired = true;
@@ -42,3 +43,24 @@ test("three failed pictures count as three, and as none after a successful retry
   await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 1 }] });
   expect(await get("crawls")).toMatchObject({ crawls: [{ state: "finished", failed: 0 }] });
 }, 120_000);
+
+test.each([
+  [404, "fine"],
+  [429, "incomplete"],
+])(
+  "a trial whose picture has the status %i is %s",
+  async (status, state) => {
+    await using site = await startWebsite({
+      "/": "<title>Moss</title><style>.unused{background:url(gone.png)}</style><p>Moss grows.</p>",
+      "/gone.png": (_request, response) => void response.writeHead(status).end(),
+    });
+    await using stack = new AsyncDisposableStack();
+    const node = stack.adopt(await startArchiveNode(), async (one) => void (await one.stop()));
+    const { stdout, stderr } = await runNodeCommand("crawl", `${site.url}/`, "--trial", "--data", node.dataDir);
+    expect(stdout + stderr).toContain("1 failed");
+    expect((await runNodeCommand("trial", "list", "--collection", "default", "--data", node.dataDir)).stdout).toContain(
+      state,
+    );
+  },
+  120_000,
+);

@@ -15,7 +15,7 @@ test("each run lists the errors of its own site, without withdrawn pages", {
   let menu = ["ann-smith", "gone", "staff"];
   const website = await startWebsite((path) => {
     if (/^\/club2?\/$/.test(path))
-      return `<title>Club</title><p>${prose(path)}</p>${links(menu, path)}<img src="/moss.png">`;
+      return `<title>Club</title><p>${prose(path)}</p>${links(menu, path)}<img src="/moss.png"><img src="/pictures${path}fern.png">`;
     return path.endsWith("/staff") ? answer(403) : undefined;
   });
   const origin = cleanUp.use(website).url;
@@ -41,8 +41,9 @@ test("each run lists the errors of its own site, without withdrawn pages", {
   menu = ["ann-smith", ...Array.from({ length: 24 }, (_, at) => `page-${String.fromCodePoint(97 + at)}`)];
   await crawl();
   const [second, first] = await listed();
-  expect(first).toEqual(["/club/ann-smith 404", "/club/gone 404", "/club/staff 403"]);
-  expect([second?.length, second?.[0], second?.[1]]).toEqual([20, "/club/ann-smith 404", "/club/page-a 404"]);
+  const outside = ["/moss.png 404", "/pictures/club/fern.png 404"];
+  expect(first).toEqual(["/club/ann-smith 404", "/club/gone 404", "/club/staff 403", ...outside]);
+  expect([second?.slice(20), second?.[0], second?.[1]]).toEqual([outside, "/club/ann-smith 404", "/club/page-a 404"]);
 
   const checks = /href="(\/checks[^"]+)">Missing resources/.exec(await page())?.[1]?.replace("&amp;", "&") ?? "";
   const checked = (await staff.get(checks)).text;
@@ -50,5 +51,34 @@ test("each run lists the errors of its own site, without withdrawn pages", {
 
   await run(`withdraw-page ${origin}/club/ann-smith --collection default --reason privacy`);
   expect(await page()).not.toContain("ann-smith");
-  expect((await listed())[1]).toEqual(["/club/gone 404", "/club/staff 403"]);
+  expect((await listed())[1]).toEqual(["/club/gone 404", "/club/staff 403", ...outside]);
+});
+
+test("a run of an unchanged page lists the picture that has gone, and so does a trial", {
+  tags: "system",
+  timeout: 120_000,
+}, async () => {
+  await using cleanUp = new AsyncDisposableStack();
+  let status = 404;
+  const website = await startWebsite((path) => {
+    if (path === "/club/") return `<title>Club</title><p>${prose(path)}</p><img src="/moss.png">`;
+    return path === "/moss.png" ? answer(status) : undefined;
+  });
+  const site = `${cleanUp.use(website).url}/club/`;
+  const node = cleanUp.use(await startTestNode({ web: true }));
+  const staff = await logIn(node);
+  const runsAfter = async (typed: string) => {
+    expect(await runCommandInProcess(...typed.split(" "), "--data", node.dataDir)).toMatchObject({ exitCode: 0 });
+    await world.pass("90s");
+    return (await staff.get(`/_site/notes?collection=default&host=${site}`)).text.split("Requested: ").slice(1);
+  };
+  const hasPicture = (run: string) => run.includes("/moss.png</a> (404)");
+
+  const tried = await runsAfter(`site save ${site} --private-networks true --trial`);
+  expect([tried.map(hasPicture), tried.join().includes("/checks?")]).toEqual([[true], false]);
+  await runsAfter(`trial keep ${site} --collection default`);
+  status = 200;
+  await runsAfter(`site crawl ${site}`);
+  status = 404;
+  expect((await runsAfter(`site crawl ${site}`)).map(hasPicture)).toEqual([true, false, true]);
 });

@@ -39,7 +39,7 @@ export const CampaignSiteSchema = Type.Object({
   bytes: Count,
   failed: Type.Integer({
     minimum: 0,
-    description: "URLs that could not be fetched, and resources with an error status.",
+    description: "URLs that could not be fetched, and resources with a 429 or a server error.",
   }),
   problems: Problems,
   refusal: Type.Optional(Type.Enum(SITE_REFUSALS)),
@@ -73,7 +73,7 @@ export const CampaignTotalsSchema = Type.Object({
   bytes: Count,
   failed: Type.Integer({
     minimum: 0,
-    description: "URLs that could not be fetched, and resources with an error status.",
+    description: "URLs that could not be fetched, and resources with a 429 or a server error.",
   }),
   problems: Problems,
 });

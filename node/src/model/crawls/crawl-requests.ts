@@ -26,17 +26,22 @@ interface LastRun {
   readonly state: string;
   readonly pages: number;
   readonly failed: number;
-  readonly report?: { readonly problems: readonly unknown[] } | undefined;
+  readonly report?: ReportedProblems | undefined;
   readonly settings: Pick<CrawlConfig, "session" | "schedule">;
 }
 
+/** Whether a new try may get something that failed. A resource with a status such as 404 is missing on the live site, too. */
+export const hasFailures = ({ failed, report }: Pick<LastRun, "failed" | "report">): boolean =>
+  failed > (report?.resourceErrors?.permanent ?? 0);
+
 /** Whether a run has ended without a page. A run whose saved login was deleted is stopped before it starts. */
-export function hasFailed({ state, pages, failed, report, settings }: LastRun): boolean {
+export function hasFailed(run: LastRun): boolean {
+  const { state, pages, report, settings } = run;
   if (state === "unreachable") return true;
   if (pages > 0 || state === "running" || state === "paused" || state === "waiting") return false;
-  if (state === "stopped") return failed > 0 || settings.session !== undefined;
+  if (state === "stopped") return hasFailures(run) || settings.session !== undefined;
   // Such as a site that answers every request with a bot check or a login form.
-  return failed > 0 || (state !== "elsewhere" && (report?.problems.length ?? 0) > 0);
+  return hasFailures(run) || (state !== "elsewhere" && (report?.problems.length ?? 0) > 0);
 }
 
 interface NamedCrawl {
@@ -110,13 +115,13 @@ export const isCutShort = (run: EndedRun): boolean => needsBudget(run) || contin
 
 interface ReportedProblems {
   readonly problems: readonly { readonly kind: string; readonly count: number }[];
-  readonly resourceErrors?: number;
+  readonly resourceErrors?: { readonly count: number; readonly permanent: number };
 }
 
 /** How many URLs with a problem a retry would fetch. */
 export function retriedCount(report: ReportedProblems | undefined, retry: Exclude<RetryKind, "cut-short">): number {
   const kinds: readonly string[] = retry === "browser" ? BROWSER_PROBLEMS : FAILURES;
-  const resources = retry === "browser" ? 0 : (report?.resourceErrors ?? 0);
+  const resources = retry === "browser" ? 0 : (report?.resourceErrors?.count ?? 0);
   return (report?.problems ?? []).reduce((sum, { kind, count }) => sum + (kinds.includes(kind) ? count : 0), resources);
 }
 

@@ -40,6 +40,9 @@ export const SiteRunSchema = Type.Object({
   resources: count("Styles, pictures and other resources of the pages"),
   failedResources: count("Resources on the site's host with a server error or without a response"),
   missingResources: count("Other resources that could not be captured"),
+  errorHosts: Type.Optional(
+    Type.Array(Type.String(), { description: "The first hosts on which resources answered with an error" }),
+  ),
   contentPages: Type.Optional(
     count("Distinct pages and documents with real content: no errors, logins, copies or empty pages"),
   ),

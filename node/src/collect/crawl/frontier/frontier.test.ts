@@ -6,6 +6,7 @@ import { tempDir } from "../../../../../test/testkit/temp-dir.ts";
 import type { SiteTask } from "../sites/site-orders.ts";
 import { Frontier } from "./frontier.ts";
 import { listUrls } from "./frontier-urls.ts";
+import { siteFindings } from "./site-findings.ts";
 import type { QueuedTarget, Settled, Target } from "./targets.ts";
 
 const page = (url: string, more: Partial<Target> = {}): Target => ({ url, depth: 0, level: 0, hops: 0, ...more });
@@ -272,6 +273,27 @@ test("the incomplete pages of a site are among its problems", async () => {
   }
   expect(frontier.sites.totalsOf("example.org")).toMatchObject({ pages: 2, problems: { incomplete: 1 } });
   frontier.close();
+});
+
+test.each([
+  [404, 0],
+  [403, 0],
+  [429, 1],
+  [503, 1],
+])("a picture with the status %i is reported, and gives a campaign's site %i failures", async (status, failed) => {
+  await using folder = await tempDir("frontier");
+  const frontier = new Frontier(join(folder.path, "frontier.db"));
+  frontier.begin("{}", 0, []);
+  frontier.sites.apply({ site: "example.org", key: "" }, ["https://example.org/"], "Page");
+  const example = "https://cdn.example/gone.png";
+  frontier.settle(settled(frontier.take("example.org")!, { status: 200, links: [page(example, { level: 1 })] }));
+  frontier.settle(settled(frontier.take("cdn.example")!, { status }));
+  const { problems, ...totals } = frontier.sites.totalsOf("example.org");
+  expect([totals.failed, problems]).toEqual([failed, {}]);
+  expect(frontier.report()).toMatchObject({ failed: 1, resourceErrors: { count: 1, permanent: 1 - failed, example } });
+  frontier.close();
+  using database = new DatabaseSync(join(folder.path, "frontier.db"));
+  expect(siteFindings(database, true).counts?.errorHosts).toEqual(["cdn.example"]);
 });
 
 test("each cause is listed once for a host, with all its names, and only a loss makes a page incomplete", async () => {

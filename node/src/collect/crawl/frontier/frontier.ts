@@ -26,7 +26,7 @@ import { RunClock } from "./run-clock.ts";
 import type { SeedList } from "./seed-list.ts";
 import { keepSeedResults } from "./seed-results.ts";
 import { seedsWithoutPage } from "./seeds-without-page.ts";
-import { countResourceErrors, keepSketch, type SiteFindings, siteFindings } from "./site-findings.ts";
+import { keepSketch, resourceErrorsOf, type SiteFindings, siteFindings } from "./site-findings.ts";
 import { keepPageParts } from "./site-pages.ts";
 import { isSkippedStart } from "./skipped-pages.ts";
 import { StoredControls } from "./stored-controls.ts";
@@ -378,12 +378,12 @@ export class Frontier {
   /** Page problems and crawler traps. */
   report(): CrawlReport {
     const { pages: captured = 0, state = "waiting", seeds = 0 } = this.run ?? {};
-    const resourceErrors = countResourceErrors(this.#database);
-    const counts = { captured, failed: this.count("failed") + resourceErrors, excluded: this.count("excluded") };
+    const resourceErrors = resourceErrorsOf(this.#database);
+    const counts = { captured, failed: this.count("failed") + resourceErrors.count, excluded: this.count("excluded") };
     const missed = (hasEnded(state) || state === "paused") && seeds > 1 ? seedsWithoutPage(this.#database) : undefined;
     return {
       ...this.#findings.report(counts, hasEnded(state)),
-      ...(resourceErrors > 0 && { resourceErrors }),
+      ...(resourceErrors.count > 0 && { resourceErrors }),
       ...(missed && { seedsWithoutPage: missed }),
     };
   }

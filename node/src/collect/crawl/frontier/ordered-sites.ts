@@ -11,7 +11,7 @@ import { factsOf } from "./problem-facts.ts";
 import { IS_START } from "./queue-order.ts";
 import type { QueuedLinks } from "./queued-links.ts";
 import { seedListOf } from "./seed-list.ts";
-import { countResourceErrors } from "./site-findings.ts";
+import { resourceErrorsOf } from "./site-findings.ts";
 import { type FetchResult, type QueuedTarget, seedTarget } from "./targets.ts";
 import { type UrlTotals, urlTotals } from "./url-totals.ts";
 
@@ -115,7 +115,9 @@ export class OrderedSites {
 
   totalsOf(site: string): UrlTotals & Pick<SiteProgress, "failed" | "problems" | "connection"> {
     const unfetched = this.#sql("SELECT count(*) AS urls FROM urls WHERE site = ? AND state = 'failed'").get(site);
-    const failed = Number(unfetched?.["urls"]) + countResourceErrors(this.#database, ["site", site]);
+    const errors = resourceErrorsOf(this.#database, ["site", site]);
+    // Every member, of any version, opens a site with failures again at a retry.
+    const failed = Number(unfetched?.["urls"]) + errors.count - errors.permanent;
     const totals = urlTotals(this.#database, "site", site);
     const incomplete = countIncomplete(this.#database, "site", site);
     const count = (which: string) => countIncomplete(this.#database, "site", site, which);

@@ -7,7 +7,7 @@ import { plainHost } from "../../../contract/collections/site-address.ts";
 import { KEPT_RUNS } from "../../../model/crawls/crawl-requests.ts";
 import { SEED_RESULTS_VERSION } from "./frontier-schema.ts";
 import { countIncomplete, hasPageOmissions } from "./page-omissions.ts";
-import { countResourceErrors, startPageOf } from "./site-findings.ts";
+import { resourceErrorsOf, startPageOf } from "./site-findings.ts";
 import { type UrlTotals, urlTotals } from "./url-totals.ts";
 
 /** Limit for the results of all earlier runs together. Those of the last one are always kept. */
@@ -85,7 +85,7 @@ function* currentResults(database: DatabaseSync, after: number): Generator<SeedR
 
 function resultOf(database: DatabaseSync, id: number, url: string): SeedResult {
   const totals = urlTotals(database, "seed", id);
-  const errors = countResourceErrors(database, ["seed", id]);
+  const errors = resourceErrorsOf(database, ["seed", id]).count;
   const end = startPageOf(database, id)?.url ?? url;
   const isElsewhere = plainHost(new URL(end).hostname) !== plainHost(new URL(url).hostname);
   const usedBrowser = prepared(database, "SELECT 1 FROM urls WHERE seed = ? AND browser = 1").get(id) !== undefined;

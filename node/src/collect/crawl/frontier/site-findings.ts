@@ -4,7 +4,7 @@ import type { DatabaseSync } from "node:sqlite";
 import { prepared } from "../../../archive/storage/database.ts";
 import type { SiteRun } from "../../../model/sites/site-history.ts";
 import type { MeasuredContent } from "../../site-care/site-content.ts";
-import type { ProblemKind } from "../report/crawl-report.ts";
+import type { ProblemKind, ResourceErrors } from "../report/crawl-report.ts";
 import { withoutSessions } from "../report/reported-urls.ts";
 import { factsColumn, factsOf, isSkippedIn, type ProblemFacts } from "./problem-facts.ts";
 import { contentOf } from "./site-pages.ts";
@@ -22,7 +22,7 @@ export interface StartPage {
 
 export type SiteCounts = Pick<
   SiteRun,
-  "pages" | "failedPages" | "scriptPages" | "resources" | "failedResources" | "missingResources"
+  "pages" | "failedPages" | "scriptPages" | "resources" | "failedResources" | "missingResources" | "errorHosts"
 >;
 
 export interface SiteFindings {
@@ -44,6 +44,8 @@ const SKETCHES = "CREATE TABLE IF NOT EXISTS sketches (run INTEGER PRIMARY KEY, 
  * it.
  */
 const IS_RESOURCE = "level > 0 AND sent IS NULL AND origin IS NOT 'unused' AND key NOT LIKE '%/favicon.ico'";
+const IS_RESOURCE_ERROR = `${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
+const MAX_ERROR_HOSTS = 10;
 const IS_FAILED = "(state = 'failed' OR coalesce(status, 0) >= 500 OR status IS 429)";
 
 export function keepSketch(database: DatabaseSync, sketch: string): void {
@@ -100,10 +102,22 @@ export function startPageOf(database: DatabaseSync, seed: number): StartPage | u
  *
  * @param of - only those that were reached from one start URL, or belong to one site
  */
-export function countResourceErrors(database: DatabaseSync, of?: readonly ["seed" | "site", number | string]): number {
-  const count = `SELECT count(*) AS n FROM urls
-    WHERE ${of ? `${of[0]} = ? AND ` : ""}${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
-  return Number(prepared(database, count).get(...(of?.slice(1) ?? []))?.["n"]);
+export function resourceErrorsOf(
+  database: DatabaseSync,
+  of?: readonly ["seed" | "site", number | string],
+): ResourceErrors {
+  const sql = `SELECT count(*) AS count, total(NOT ${IS_FAILED}) AS permanent, coalesce(url, key, '') AS url, min(id) FROM urls
+    WHERE ${of ? `${of[0]} = ? AND ` : ""}${IS_RESOURCE_ERROR}`;
+  const { count, permanent, url } = prepared(database, sql).get(...(of?.slice(1) ?? [])) ?? {};
+  return { count: Number(count), permanent: Number(permanent), example: withoutSessions(String(url)) };
+}
+
+function errorHostsOf(database: DatabaseSync): Pick<SiteRun, "errorHosts"> {
+  const sql = `SELECT host FROM urls WHERE ${IS_RESOURCE_ERROR} GROUP BY host ORDER BY min(id) LIMIT ${MAX_ERROR_HOSTS}`;
+  const errorHosts = prepared(database, sql)
+    .all()
+    .map(({ host }) => String(host));
+  return errorHosts.length === 0 ? {} : { errorHosts };
 }
 
 function countsOf(database: DatabaseSync, host: string): SiteCounts {
@@ -119,5 +133,5 @@ function countsOf(database: DatabaseSync, host: string): SiteCounts {
        FROM urls WHERE state IN ('fetched', 'failed') OR (problem = 'robots' AND is_own)
      )`,
   ).get(host);
-  return { ...counts } as SiteCounts;
+  return { ...counts, ...errorHostsOf(database) } as SiteCounts;
 }

@@ -129,6 +129,10 @@ function summaryOf({ report, trouble, sites: _sites, ...progress }: CrawlProgres
     ...report.seedsWithoutPage,
     examples: report.seedsWithoutPage.examples.map((seed) => ({ ...seed, url: short(seed.url) })),
   };
+  const resourceErrors = report.resourceErrors && {
+    ...report.resourceErrors,
+    example: short(report.resourceErrors.example),
+  };
   return {
     ...progress,
     report: {
@@ -136,6 +140,7 @@ function summaryOf({ report, trouble, sites: _sites, ...progress }: CrawlProgres
       problems,
       traps,
       ...(omissions === undefined ? {} : { omissions }),
+      ...(resourceErrors && { resourceErrors }),
       ...(seedsWithoutPage && { seedsWithoutPage }),
     },
     ...(trouble === undefined ? {} : { trouble: short(trouble) }),

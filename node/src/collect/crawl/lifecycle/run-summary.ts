@@ -12,6 +12,8 @@ export const RunSummarySchema = Type.Object({
   pages: Type.Number(),
   bytes: Type.Number(),
   failed: Type.Number(),
+  /** Those of `failed` that a new try cannot mend. */
+  permanent: Type.Optional(Type.Number()),
   excluded: Type.Number(),
   /** URLs that yielded no page, by kind of problem. */
   problems: Type.Record(Type.String(), Type.Number()),
@@ -31,6 +33,7 @@ export function runSummaryOf(round: number, progress: CrawlProgress): RunSummary
     pages,
     bytes,
     failed,
+    ...(report.resourceErrors && { permanent: report.resourceErrors.permanent }),
     excluded,
     problems: Object.fromEntries(report.problems.map(({ kind, count }) => [kind, count])),
     ...(report.incomplete === undefined ? {} : { incomplete: report.incomplete }),

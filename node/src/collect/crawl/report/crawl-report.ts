@@ -131,15 +131,23 @@ const SeedsWithoutPageSchema = Type.Object(
 );
 export type SeedsWithoutPage = Static<typeof SeedsWithoutPageSchema>;
 
+const ResourceErrorsSchema = Type.Object(
+  {
+    count: Count,
+    permanent: Type.Integer({ minimum: 0, description: "Those with a status 4xx other than 429." }),
+    example: Type.String({ description: "URL of one of the resources." }),
+  },
+  { description: "Resources with an error status. Absent if there are none." },
+);
+export type ResourceErrors = Static<typeof ResourceErrorsSchema>;
+
 export const CrawlReportSchema = Type.Object({
   captured: Type.Integer({ minimum: 0, description: "Pages that were captured, excluding those with a problem." }),
   failed: Type.Integer({
     minimum: 0,
     description: "URLs that could not be fetched, and resources with an error status.",
   }),
-  resourceErrors: Type.Optional(
-    Type.Integer({ minimum: 0, description: "Resources with an error status. Absent if there are none." }),
-  ),
+  resourceErrors: Type.Optional(ResourceErrorsSchema),
   excluded: Type.Integer({
     minimum: 0,
     description: "URLs that robots.txt, a pattern or a limit of the crawl excludes.",
@@ -248,9 +256,9 @@ export function reportLines({ problems, resourceErrors, traps, omissions = [] }:
       example: examples[0]?.url,
       detail: examples[0]?.detail,
     })),
-    ...(resourceErrors ? [resourceErrors] : []).map((count) => ({
+    ...(resourceErrors ? [resourceErrors] : []).map(({ count, example }) => ({
       text: `${count} × picture, style or other resource with an error status`,
-      example: undefined,
+      example,
       detail: undefined,
     })),
     ...omissions.map(({ kind, documents, links, example, detail }) => ({

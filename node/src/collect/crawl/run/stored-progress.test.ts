@@ -225,7 +225,7 @@ test("lasting errors of a gateway are archived, and their host is not given up",
   expect(await place.until(taskOf([`${site.url}/`], { perHost: 16 }))).toMatchObject({
     state: "finished",
     failed: 12,
-    report: { resourceErrors: 12, problems: [] },
+    report: { resourceErrors: { count: 12, permanent: 0 }, problems: [] },
   });
   expect(site.asked.filter((path) => path.endsWith(".png"))).toHaveLength(36);
 });

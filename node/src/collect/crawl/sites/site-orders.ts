@@ -43,7 +43,7 @@ export interface SiteProgress {
   /** The totals of this site in this run at this node. */
   readonly pages: number;
   readonly bytes: number;
-  /** URLs that could not be fetched. */
+  /** URLs that could not be fetched, and resources with a 429 or a server error. */
   readonly failed: number;
   /**
    * `incomplete`: URLs of which something was left out. `cut-short`: those that a larger budget may complete.

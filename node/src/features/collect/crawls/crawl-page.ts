@@ -6,6 +6,7 @@ import type { OmissionCause } from "../../../collect/crawl/report/crawl-report.t
 import {
   beyondHostLimit,
   continuesJunk,
+  hasFailures,
   isCutShort,
   isLimit,
   isSinglePage,
@@ -88,7 +89,10 @@ function resultText(crawl: CrawlStatus, language: Language): string {
 }
 
 const lacksSomething = ({ state, failed, report }: CrawlStatus): boolean =>
-  state === "byte-limit" || state === "time-limit" || failed > 0 || report?.incomplete !== undefined;
+  state === "byte-limit" ||
+  state === "time-limit" ||
+  hasFailures({ failed, report }) ||
+  report?.incomplete !== undefined;
 
 /** For `live.js`. Empty while the page is not available. */
 function nextPlace(page: CrawlPage): Html | undefined {
@@ -189,7 +193,11 @@ function summary({ report }: CrawlStatus, causes: readonly OmissionCause[], lang
     ...(report?.problems ?? []).map(
       ({ kind, count, examples }) => html`<li>${t.problems[kind]}: ${number(count)}${example(examples[0]?.url)}</li>`,
     ),
-    ...(report?.resourceErrors ? [html`<li>${t.results.resourceError}: ${number(report.resourceErrors)}</li>`] : []),
+    ...(report?.resourceErrors
+      ? [
+          html`<li>${t.results.resourceError}: ${number(report.resourceErrors.count)}${example(report.resourceErrors.example)}</li>`,
+        ]
+      : []),
     ...(report?.omissions ?? [])
       .filter(({ kind, links }) => links > 0 || !causes.some((cause) => cause.kind === kind))
       .map(

@@ -99,7 +99,10 @@ export function runsPage(crawl: CrawlStatus, runs: readonly RunSummary[], langua
     html`<a href="${resultsPath("seeds", crawl.id, { run: String(begunMs) })}">${timeOf(begunMs, language)}</a>`,
     endedMs === undefined ? t.replaced : timeOf(endedMs, language),
     stateMark(
-      runLevel({ state, pages }, run.failed + (run.incomplete ?? 0) > 0 || "host-limit" in run.problems),
+      runLevel(
+        { state, pages },
+        run.failed + (run.incomplete ?? 0) > (run.permanent ?? 0) || "host-limit" in run.problems,
+      ),
       runStateText({ state, pages }, run.problems["host-limit"] ?? 0, language),
     ),
     number(pages),

@@ -1,6 +1,6 @@
 /** Chooses the level, such as `good` or `attention`, that sets the colour in which pages show a crawl's state. Pure. */
 import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
-import { cutOffBy, hasFailed, isLimit } from "../../../model/crawls/crawl-requests.ts";
+import { cutOffBy, hasFailed, hasFailures, isLimit } from "../../../model/crawls/crawl-requests.ts";
 import type { MarkLevel } from "../../../web/ui/elements.ts";
 
 /**
@@ -17,12 +17,12 @@ export function runLevel({ state, pages }: Pick<CrawlStatus, "state" | "pages">,
 }
 
 export function crawlLevel(crawl: CrawlStatus): MarkLevel {
-  const { isPaused, obstacle, state, failed, report } = crawl;
+  const { isPaused, obstacle, state, report } = crawl;
   if (isPaused) return "waiting";
   if (obstacle !== undefined && state === "waiting") return obstacle.kind === "browser" ? "waiting" : "attention";
   if (hasFailed(crawl)) return "attention";
   return runLevel(
     crawl,
-    failed > 0 || (cutOffBy(crawl) ?? report?.seedsWithoutPage ?? report?.incomplete) !== undefined,
+    hasFailures(crawl) || (cutOffBy(crawl) ?? report?.seedsWithoutPage ?? report?.incomplete) !== undefined,
   );
 }

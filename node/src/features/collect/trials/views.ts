@@ -4,7 +4,7 @@ import type { CrawlStatus } from "../../../collect/crawl/crawl-service.ts";
 import { siteResultOf } from "../../../collect/site-care/site-trials.ts";
 import { type SiteRecord, startUrlOf } from "../../../contract/collections/site-record.ts";
 import { timestampOf } from "../../../model/captures/timestamp.ts";
-import { crawlName, cutOffBy, hasFailed } from "../../../model/crawls/crawl-requests.ts";
+import { crawlName, cutOffBy, hasFailed, hasFailures } from "../../../model/crawls/crawl-requests.ts";
 import { findingOf, withoutMeasures } from "../../../model/sites/site-history.ts";
 import type { FeatureNeeds } from "./needs.ts";
 import type { TrialView } from "./schemas.ts";
@@ -56,7 +56,7 @@ export function trialOfSite({ siteRuns }: Pick<FeatureNeeds, "siteRuns">, site: 
 
 function stateOfCrawl(crawl: CrawlStatus): NonNullable<TrialView["state"]> {
   if (hasFailed(crawl) || crawl.pages === 0) return "unreachable";
-  const lacks = crawl.failed > 0 || crawl.state === "stopped" || cutOffBy(crawl) !== undefined;
+  const lacks = hasFailures(crawl) || crawl.state === "stopped" || cutOffBy(crawl) !== undefined;
   return lacks || (crawl.report?.seedsWithoutPage ?? crawl.report?.incomplete) !== undefined ? "incomplete" : "fine";
 }
 

@@ -4087,6 +4087,7 @@ export interface Texts {
       readonly trap: (links: number, pages: number) => string;
       readonly noCapture: string;
       readonly failed: string;
+      readonly missing: string;
       readonly noComparison: string;
     };
     readonly bulk: {

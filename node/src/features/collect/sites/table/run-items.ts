@@ -56,10 +56,16 @@ export function noComparisonPage(record: SiteRecord, language: Language): string
   return pageOf({ language, title: state.compare, main, query: "" });
 }
 
+const failedIn = (run: SiteRun): number => run.failedResources + run.missingResources;
+
 export function runsSection(record: SiteRecord, runs: readonly ShownRun[], language: Language): Html | undefined {
   if (runs.length === 0) return undefined;
   const t = TABLE_TEXTS[language].runs;
-  return html`<section><h2>${t.heading}</h2><p class="hint">${t.hint}</p><ul class="plain site-runs">${runs.map((run) => runItem(record, run, language))}</ul></section>`;
+  // The checks are of the captures of all runs, and of none of a trial.
+  const crawl = runs.find(({ run, trialId }) => trialId === undefined && failedIn(run) > 0)?.crawl;
+  const missing =
+    crawl && html`<p>${t.missing} <a href="${checksPath("all", crawl)}">${CRAWL_TEXTS[language].crawl.missing}</a></p>`;
+  return html`<section><h2>${t.heading}</h2><p class="hint">${t.hint}</p><ul class="plain site-runs">${runs.map((run) => runItem(record, run, language))}</ul>${missing}</section>`;
 }
 
 function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html {
@@ -71,8 +77,6 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
   const capture = captured
     ? html`<a href="${pagePath(collection, captured, startUrlOf(record))}">${t.open}</a>`
     : html`<span class="facts">${t.noCapture}</span>`;
-  const lacking = run.failedResources + run.missingResources;
-  const missing = html`<a href="${checksPath("all", shown.crawl)}">${CRAWL_TEXTS[language].crawl.missing}</a>`;
   const traps = (run.traps ?? []).map(
     ({ form, fetched, skipped }) =>
       html`<p class="facts site-evidence">${t.trap(skipped, fetched)} <code>${form}</code></p>`,
@@ -81,7 +85,7 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
     ({ url, status, timestamp }) =>
       html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a> (${status})</li>`,
   );
-  return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}${lacking > 0 ? missing : undefined}</p>
-<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, lacking)}</p>${traps}
+  return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}</p>
+<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, failedIn(run))}</p>${traps}
 ${failures.length === 0 ? undefined : html`<details><summary>${t.failed}</summary><ul>${failures}</ul></details>`}</li>`;
 }
