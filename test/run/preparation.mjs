@@ -31,6 +31,9 @@ async function downloadForNodes(files, env) {
     ...(files.some((path) => path.includes("test/node/applications/"))
       ? [download("web applications", "test/testkit/applications/installation.ts")]
       : []),
+    ...(files.some((path) => path.includes("test/interop/player/"))
+      ? [download("ReplayWeb.page and Heritrix", "test/interop/player/programs.ts")]
+      : []),
     s3Program(),
     azuriteProgram(),
     installReleases(),

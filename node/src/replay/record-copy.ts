@@ -48,7 +48,7 @@ export async function* copiedRecord(
   }
 }
 
-interface WrittenRecord {
+export interface WrittenRecord {
   readonly version: string;
   readonly fields: readonly HeaderField[];
   readonly block: { readonly length: number; chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array> };

@@ -1,8 +1,11 @@
-/** A collection that a node exports as WACZ, read with Python. */
+/** The WACZ files that a node exports. Python verifies that of a collection. */
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
+import { gunzipSync } from "node:zlib";
+import { openZip } from "../../../node/src/platform/files/zip-file.ts";
 import { tempDir } from "../temp-dir.ts";
 
 const run = promisify(execFile);
@@ -47,5 +50,41 @@ export async function exportedPackage(
     description: JSON.parse(await entry("datapackage.json")),
     pages: await entry("pages/pages.jsonl"),
     verifiedRecords: Number((await run("python3", ["-c", CHECK_RECORDS, path])).stdout),
+  };
+}
+
+export interface UnpackedPackage {
+  readonly bytes: Buffer;
+  readonly description: Readonly<Record<string, unknown>>;
+  /** Its archive files. */
+  readonly files: readonly Buffer[];
+  /** The WARC file of a site, as text. Empty for a collection. */
+  readonly records: string;
+  readonly lines: readonly { key: string; timestamp: string; url: string; status?: string; method?: string }[];
+}
+
+/** Needs no other program. */
+export async function unpackedPackage(answer: Response): Promise<UnpackedPackage> {
+  if (answer.status !== 200) throw new Error(`the package was answered with ${answer.status}`);
+  const bytes = Buffer.from(await answer.arrayBuffer());
+  await using open = new AsyncDisposableStack();
+  const path = join(open.use(await tempDir("exported")).path, "a.wacz");
+  await writeFile(path, bytes);
+  const zip = open.adopt(await openZip(path), (one) => one.close());
+  const entries = new Map<string, Buffer>();
+  for await (const entry of zip.eachEntry())
+    entries.set(entry.fileName, await buffer(await zip.openReadStreamPromise(entry)));
+  const text = (name: string) => (entries.get(name)?.length ? gunzipSync(entries.get(name) ?? "").toString() : "");
+  const lines = [...text("indexes/index.cdx.gz").matchAll(/^(\S+) (\d+) (.*)/gm)];
+  return {
+    bytes,
+    description: JSON.parse(String(entries.get("datapackage.json"))) as Record<string, unknown>,
+    files: [...entries].filter(([name]) => name.startsWith("archive/")).map(([, file]) => file),
+    records: text("archive/site.warc.gz"),
+    lines: lines.map(([, key = "", timestamp = "", json = ""]) => ({
+      key,
+      timestamp,
+      ...(JSON.parse(json) as { url: string }),
+    })),
   };
 }

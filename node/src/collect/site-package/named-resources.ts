@@ -20,6 +20,7 @@ const MEDIA = /^\s*(?:audio|video)\/(?!.*(?:mpegurl|dash))/i;
 /** How images and scripts begin. Programs such as counters send them with the type of a page, and browsers accept that. */
 const NO_MARKUP =
   /^(?:GIF8[79]a|\x89PNG|\xff\xd8\xff|RIFF|\s*(?:document\.write|var\s+[\w$]+\s*[=;,]|[(!]?function\b[\s\w$]*\())/;
+const CODE = /<(?:script|embed|object|applet)\b|\son[a-z]{4,20}\s*=/i;
 
 export interface NamedResources {
   readonly urls: readonly string[];
@@ -32,6 +33,8 @@ export interface NamedResources {
   readonly title?: string;
   /** Set if it has only the type of a page. */
   readonly isMistyped?: boolean;
+  /** Set if it is a page with code, which may load resources that nothing names. */
+  readonly hasCode?: boolean;
   /** Whether it may name more. */
   readonly isCut?: boolean;
 }
@@ -67,6 +70,7 @@ export async function namedResources(capture: RawCapture, source: LinkSource | u
     forward: forward?.url,
     title: content.title,
     isMistyped: NO_MARKUP.test(bytes.toString("latin1", 0, HEAD_BYTES)),
+    hasCode: CODE.test(text),
     isCut: isCut || mayEmbedMore,
   };
 }

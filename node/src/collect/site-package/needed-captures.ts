@@ -1,18 +1,18 @@
 /**
  * Finds the captures that the selected ones need. A resource is needed if a capture names it, if a browser listed it as
- * loaded by a page, or if its recorded request names a page as `Referer`. Its address is looked up as replay does, at the
- * time of the page. A page is needed only if it is shown inside another one, so that links lead to no other site.
+ * loaded by a page, or if its recorded request names a page, a frame or one of their resources as `Referer`. Its address is
+ * looked up as replay does, at the time of the page. A page is needed only if it is shown inside another one, so that links
+ * lead to no other site. A document is a selected page, or a frame within one.
  */
 import type { CaptureServices } from "../../archive/archive.ts";
 import { isDocument } from "../../archive/captures/document-formats.ts";
-import { classOf, isHtml } from "../../archive/captures/record-class.ts";
+import { isHtml } from "../../archive/captures/record-class.ts";
 import { surt } from "../../archive/captures/surt.ts";
 import { type AccessScope, isVisible, requestedKeysOf } from "../../archive/catalog/access.ts";
 import { withoutNotes } from "../../archive/catalog/notes.ts";
 import type { CaptureReader, StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { SiteListService } from "../../archive/services/site-list.ts";
 import { localView } from "../../archive/services/view.ts";
-import type { HeaderField } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import { isTruncated } from "../../model/captures/truncation.ts";
 import { joinCaptures, openScope } from "../../replay/cdx-queries/joined-captures.ts";
@@ -25,10 +25,12 @@ import { unlessDamaged } from "../../replay/record-copy.ts";
 import { recordedRequest } from "../../replay/variants/recorded-request.ts";
 import type { PackageParts } from "../../replay/wacz/wacz-export.ts";
 import type { LinkSource } from "../crawl/frontier/targets.ts";
-import { followingCaptures } from "./following-captures.ts";
 import { loadedResources, type NamedResources, namedResources } from "./named-resources.ts";
+import { nearbyCaptures } from "./nearby-captures.ts";
 import { rememberingKeys } from "./remembered-keys.ts";
+import { type Requester, requesterOf } from "./requester.ts";
 import { isWeb, type SiteScope } from "./site-scope.ts";
+import { UnnamedResources } from "./unnamed-resources.ts";
 
 export interface SiteParts extends Omit<PackageParts, "stored" | "open" | "titles"> {
   readonly replay: Pick<CaptureServices, "cdx" | "captures">;
@@ -60,6 +62,8 @@ interface Reference {
 
 /** Captures of one URL within this time belong to one visit: they are ranges of a file, or answers to other headers. */
 const VISIT_SECONDS = 60;
+/** A list is written when the browser leaves the page. One of another time may lack what this version loads. */
+const LIST_SECONDS = 3_600;
 /** The references of a resource are followed once for all pages of ten minutes, which share these digits. */
 const PERIOD_DIGITS = 11;
 const MAX_REMEMBERED_URLS = 200_000;
@@ -70,13 +74,14 @@ export class NeededCaptures {
   readonly pages = new Map<string, string>();
   /** The records that may name further resources. */
   readonly partlyRead = new Set<string>();
+  /** Captures with the addresses under which pages ask for them, where only the spelling differs. */
+  readonly spellings = new Map<string, { readonly capture: StoredCapture; readonly url: string }>();
+  readonly unnamed: UnnamedResources;
   readonly #parts: SiteParts;
   readonly #search: Search;
   readonly #captures: CaptureReader;
   /** The period for which the references of a record were last followed. */
   readonly #followed = new Map<string, string>();
-  /** The keys of the selected pages and their frames. */
-  readonly #documents = new Set<string>();
   readonly #contents = new Map<string, Content | undefined>();
   #rememberedUrls = 0;
 
@@ -84,33 +89,38 @@ export class NeededCaptures {
     this.#parts = parts;
     this.#search = search;
     this.#captures = rememberingKeys(withoutNotes(parts.index));
+    this.unnamed = new UnnamedResources(search, {
+      near: (hash, pages) => nearbyCaptures(parts.index, { collection: search.scope.name, hash }, pages, search.signal),
+      requesterOf: (capture) => this.#requesterOf(capture),
+      typeOf: async (capture) => (await this.#contentOf(capture, undefined))?.mime ?? "",
+    });
   }
 
   /** The selected captures, and those that they need. Some are repeated. @param selected - oldest first */
   async *of(selected: readonly StoredCapture[]): AsyncGenerator<StoredCapture, void> {
-    const pages: StoredCapture[] = [];
     for (const capture of selected) {
       yield capture;
-      // A redirect is followed only on the way to a resource.
-      const isRedirect = capture.redirect !== undefined;
-      const content = isRedirect ? undefined : await this.#contentOf(capture, undefined);
-      const isPage = this.#notePage(capture, content);
-      if (isPage) pages.push(capture);
-      const loaded = isPage || isRedirect ? await this.#loadedBy(capture) : [];
-      yield* this.#follow([...referencesIn(content), ...loaded], capture.timestamp);
+      yield* this.#neededBy(capture);
     }
-    for (const [hash, ofFile] of Map.groupBy(pages, (page) => page.hash)) yield* this.#requestedIn(hash, ofFile);
+    for await (const found of this.unnamed.find())
+      yield* this.#follow([{ ...found, url: found.capture.url }], found.capture.timestamp, false);
   }
 
-  /** @returns whether the capture is a page */
-  #notePage(capture: StoredCapture, content: Content | undefined): boolean {
-    if (content === undefined || !isHtml(content.mime)) return false;
-    this.#documents.add(capture.urlkey);
-    if (content.status === 200) this.pages.set(recordKey(capture), content.title ?? "");
-    return true;
+  async *#neededBy(capture: StoredCapture): AsyncGenerator<StoredCapture, void> {
+    // A redirect is followed only on the way to a resource.
+    const isRedirect = capture.redirect !== undefined;
+    const content = isRedirect ? undefined : await this.#contentOf(capture, undefined);
+    const isPage = content !== undefined && isHtml(content.mime);
+    if (isPage && content.status === 200) this.pages.set(recordKey(capture), content.title ?? "");
+    const { loaded, isListed } = isPage || isRedirect ? await this.#loadedBy(capture) : { loaded: [], isListed: false };
+    this.unnamed.note(capture, isPage ? { mayLoadMore: content.hasCode === true && !isListed } : undefined);
+    // A browser had it in its cache, so replay shows another capture.
+    const cached = content?.status === 304 ? [{ url: capture.url, kind: "frame" } as const] : [];
+    yield* this.#follow([...referencesIn(content), ...loaded, ...cached], capture.timestamp, isListed);
   }
 
-  async *#follow(first: readonly Reference[], at: string): AsyncGenerator<StoredCapture, void> {
+  /** @param isListed - whether a browser listed all that the page and its frames loaded */
+  async *#follow(first: readonly Reference[], at: string, isListed: boolean): AsyncGenerator<StoredCapture, void> {
     // The loop also visits the entries that are added, and each only once.
     const references = new Map<string, Reference>();
     const add = (more: readonly Reference[]) => {
@@ -119,10 +129,11 @@ export class NeededCaptures {
     add(first);
     for (const reference of references.values()) {
       this.#search.signal.throwIfAborted();
+      this.unnamed.noteHost(reference.url);
       for (const capture of reference.capture ? [reference.capture] : await this.#shownFor(reference, at)) {
         if (!(await this.#isEmbedded(capture, reference))) continue;
         yield capture;
-        add(await this.#referencesFrom(capture, reference, at));
+        add(await this.#referencesFrom(capture, reference, at, isListed));
       }
     }
   }
@@ -135,14 +146,16 @@ export class NeededCaptures {
     const isPage = status < 300 && content?.isMistyped !== true && (isHtml(mime) || isDocument(mime));
     if (!isPage || kind !== "loaded") return !isPage || kind === "frame";
     // A list also has the pages that the browser prefetched or went to.
-    return isFromInsidePage((await this.#requestOf(capture)) ?? []);
+    return (await this.#requesterOf(capture)).isFromInsidePage;
   }
 
   async #referencesFrom(
     capture: StoredCapture,
     { kind, source }: Reference,
     at: string,
+    isListed: boolean,
   ): Promise<readonly Reference[]> {
+    this.unnamed.note(capture);
     const target = targetOf(capture);
     // A site can redirect to any address, also to that of a screenshot or of a crawler's log.
     if (target !== undefined) return isWeb(target) ? [{ url: target, kind, source }] : [];
@@ -150,7 +163,7 @@ export class NeededCaptures {
     const content = await this.#contentOf(capture, source);
     // Browsers do not render the error page of an image or a script.
     if (content === undefined || (content.status >= 400 && kind !== "frame")) return [];
-    if (isHtml(content.mime)) this.#documents.add(capture.urlkey);
+    if (isHtml(content.mime)) this.unnamed.note(capture, { mayLoadMore: content.hasCode === true && !isListed });
     return [...referencesIn(content), ...(content.forward === undefined ? [] : [{ url: content.forward, kind }])];
   }
 
@@ -169,6 +182,8 @@ export class NeededCaptures {
         url === wanted.url ? this.#search.scope : { ...this.#search.scope, requestedKeys: requestedKeysOf(wanted.url) };
       const best = await bestCapture(this.#captures, scope, { ...wanted, url }, signal);
       if (best === undefined || best.type === "conversion") continue;
+      if (best.url !== wanted.url && best.urlkey === surt(wanted.url))
+        this.spellings.set(`${recordKey(best)} ${wanted.url}`, { capture: best, url: wanted.url });
       const isSettled = this.#followed.get(recordKey(best)) === timestamp.slice(0, PERIOD_DIGITS);
       if (isSettled) return [];
       return [
@@ -208,16 +223,18 @@ export class NeededCaptures {
   }
 
   /** What browsers loaded for a page, in the visit that is nearest to this capture. Each route of a page has a list. */
-  async #loadedBy(page: StoredCapture): Promise<readonly Reference[]> {
+  async #loadedBy(page: StoredCapture): Promise<{ loaded: readonly Reference[]; isListed: boolean }> {
     const { scope, signal } = this.#search;
     const wanted = { urlkey: surt(`urn:pageinfo:${page.url}`), at: page.timestamp };
     const references: Reference[] = [];
     const routes = new Set<string>();
+    let isListed = false;
     for (;;) {
       const list = await nearest(this.#captures, scope, { ...wanted, fits: ({ url }) => !routes.has(url) }, signal);
-      if (list === undefined) return references;
+      if (list === undefined) return { loaded: references, isListed };
       routes.add(list.url);
       if (!(await this.#staysInSite(page.url, list.timestamp))) continue;
+      isListed ||= secondsBetween(list, page) <= LIST_SECONDS;
       for (const url of await this.#listed(list, page))
         if (surt(url) !== page.urlkey) references.push({ url, kind: "loaded" });
     }
@@ -244,36 +261,12 @@ export class NeededCaptures {
     return false;
   }
 
-  /** Finds what no list names: requests with a body, and all requests of crawlers that write no lists. */
-  async *#requestedIn(hash: string, pages: readonly StoredCapture[]): AsyncGenerator<StoredCapture, void> {
-    const { scope, site, signal } = this.#search;
-    const file = { collection: scope.name, hash };
-    for await (const capture of followingCaptures(this.#parts.index, file, pages, signal)) {
-      const isCandidate = /^(?:response|revisit)$/.test(capture.type) && !this.#followed.has(recordKey(capture));
-      if (!isCandidate || site.has(capture.url) || !isVisible(scope, capture)) continue;
-      const kind = this.#kindOfRequest(capture, (await this.#requestOf(capture)) ?? []);
-      if (kind !== undefined) yield* this.#follow([{ url: capture.url, kind, capture }], capture.timestamp);
-    }
-  }
-
-  /** @returns `undefined` unless a selected page made the request for a part of itself */
-  #kindOfRequest(capture: StoredCapture, request: readonly HeaderField[]): Reference["kind"] | undefined {
-    const referer = fieldOf(request, "referer") ?? fieldOf(request, "origin") ?? "";
-    // Browsers tell other hosts only the origin of a page.
-    const isOrigin = URL.parse(referer)?.pathname === "/" && !referer.includes("?");
-    const isOfPage = isOrigin ? this.#search.site.has(referer) : this.#documents.has(surt(referer));
-    if (!isOfPage || isNavigation(request)) return undefined;
-    if (fieldOf(request, "sec-fetch-dest") !== undefined) return "frame";
-    // The request may be that of a crawler which followed a link.
-    return classOf(capture) === "resource" ? "resource" : undefined;
-  }
-
-  #requestOf({ hash, place }: StoredCapture): Promise<readonly HeaderField[] | undefined> {
+  async #requesterOf({ hash, place }: StoredCapture): Promise<Requester> {
     const read = async () => {
       await using file = await this.#parts.integrity.open(hash);
       return await recordedRequest(file, place, this.#search.signal);
     };
-    return unlessDamaged(read());
+    return requesterOf(await unlessDamaged(read()));
   }
 
   /** @returns `undefined` if it cannot be read */
@@ -316,20 +309,4 @@ const targetOf = ({ redirect, url }: StoredCapture): string | undefined =>
 
 function referencesIn({ urls, frames, source }: NamedResources = { urls: [] }): readonly Reference[] {
   return urls.map((url) => ({ url, kind: frames?.has(url) ? "frame" : "resource", source }));
-}
-
-/** Whether a browser opened the address as a page of its own, or prepared to. */
-function isNavigation(request: readonly HeaderField[]): boolean {
-  const purpose = fieldOf(request, "sec-purpose") ?? fieldOf(request, "purpose") ?? "";
-  const isPrefetchedPage = /prefetch/.test(purpose) && /text\/html/.test(fieldOf(request, "accept") ?? "");
-  return fieldOf(request, "sec-fetch-dest") === "document" || isPrefetchedPage;
-}
-
-/**
- * Browsers send `Sec-Fetch-Dest` only to secure origins. A crawler that follows a link sends a `Referer` too, but unlike a
- * browser it asks for no language.
- */
-function isFromInsidePage(request: readonly HeaderField[]): boolean {
-  const has = (name: string): boolean => fieldOf(request, name) !== undefined;
-  return (has("sec-fetch-dest") || (has("referer") && has("accept-language"))) && !isNavigation(request);
 }

@@ -9,20 +9,20 @@ import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { AccessError } from "../../archive/errors.ts";
 import type { OriginalSources } from "../../archive/services/raw-capture-service.ts";
 import { addressOfSite } from "../../contract/collections/site-address.ts";
-import { cdxjLine, compareLines } from "../../replay/cdx-queries/cdxj.ts";
+import { compareLines } from "../../replay/cdx-queries/cdxj.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import { recordKey } from "../../replay/originals.ts";
 import { Description, SOFTWARE } from "../../replay/wacz/wacz-description.ts";
 import { packageEnd, pageLines } from "../../replay/wacz/wacz-export.ts";
 import { ZipWriter } from "../../replay/wacz/zip-writer.ts";
 import { NeededCaptures, type Search, type SiteParts } from "./needed-captures.ts";
+import { RecentReads } from "./recent-reads.ts";
 import { siteScope } from "./site-scope.ts";
-import { SiteWarc } from "./site-warc.ts";
+import { SITE_FILE, SiteWarc } from "./site-warc.ts";
 
 /** Half of the records that a file may have, which leaves room for resources and originals. */
 const MAX_SELECTED = 100_000;
 const FETCHED: ReadonlySet<string> = new Set(["response", "revisit", "resource"]);
-const FILE = "site.warc.gz";
 const BATCH = 1_000;
 
 /** The result throws while it is read, as soon as a collection whose content it has hides more than at the start. */
@@ -39,9 +39,11 @@ export async function sitePackage(
   if (scope === undefined) throw new AccessError("COLLECTION_UNKNOWN", { collection });
   const search = { scope, site: siteScope(selection.site, parts.siteList.recorded(collection)), readable, signal };
   const selected = await selectedCaptures(parts, search, selection);
-  const warc = new SiteWarc(parts, search);
   const confirmed = async function* () {
-    for await (const chunk of packageOf(parts, search, { selection, selected, warc })) {
+    await using reads = new RecentReads(parts.integrity.open);
+    const reading = { ...parts, integrity: reads };
+    const warc = new SiteWarc(reading, search);
+    for await (const chunk of packageOf(reading, search, { selection, selected, warc })) {
       for (const name of warc.collections) confirm(name);
       yield chunk;
     }
@@ -80,24 +82,21 @@ async function* packageOf(
   const created = new Date();
   const isPart = await parts.holdsPart(collection);
   const [zip, described, needed] = [new ZipWriter(created), new Description(), new NeededCaptures(parts, search)];
-  const path = `archive/${FILE}`;
-  const file = warc.file([`software: ${SOFTWARE}`, `isPartOf: ${collection}`], needed.of(selected));
+  const path = `archive/${SITE_FILE}`;
+  const file = warc.file([`software: ${SOFTWARE}`, `isPartOf: ${collection}`], needed.of(selected), needed.spellings);
   yield* zip.entry(path, described.noted({ path }, file), { isPacked: false });
   described.unreadableCaptures = warc.unreadable;
   described.partlyReadCaptures = [...needed.partlyRead].filter((record) => warc.written.has(record)).length;
+  described.unassignedResources = needed.unnamed.unassigned;
 
-  const lines = async function* () {
-    for await (const batch of inIndexOrder([...warc.written.values()]))
-      yield batch.map((one) => cdxjLine(one, FILE, one.recordDigest));
-  };
   // The titles are not those of the search index, which may be of another time.
   const pages = selected.filter((one) => needed.pages.has(recordKey(one)) && warc.written.has(recordKey(one)));
   const titles = new Map(pages.toReversed().map((one) => [one.urlkey, needed.pages.get(recordKey(one)) ?? ""]));
   const listed = inIndexOrder(pages.map((one) => ({ ...one, mime: "text/html", status: 200 })));
   const title = site ?? collection;
   const about = { title, created, isPart, revisits: warc.withoutOriginal, selection: { collection, site, from, to } };
-  const end = { lines: lines(), pages: pageLines(listed, new Set(), async () => titles), about };
-  yield* packageEnd({ zip, described, signer: parts.signer }, end);
+  const end = { entries: [[...warc.written.values()]], pages: pageLines(listed, new Set(), async () => titles), about };
+  yield* packageEnd(parts, { zip, described, ...end });
 }
 
 async function* inIndexOrder<C extends StoredCapture>(captures: C[]): AsyncGenerator<readonly C[], void> {

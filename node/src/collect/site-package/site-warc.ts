@@ -1,40 +1,53 @@
 /**
- * Writes the WARC file of a site's package. Responses are copied unchanged. Revisits and requests are changed where they
- * would name an address that is not in the package, because that may be a page of another site or a hidden one.
+ * Writes the WARC file of a site's package. Responses are copied unchanged. Revisits are written anew, in the one form that
+ * ReplayWeb.page opens: with the head that replay shows, and the address and date of a record in the package. Neither they
+ * nor requests name any other address, because that may be a page of another site or a hidden one.
  */
-import { createHash, randomUUID } from "node:crypto";
 import { surt } from "../../archive/captures/surt.ts";
-import { PART_HEADERS, variedHeaders } from "../../archive/captures/variant-choice.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { NamedCapture } from "../../archive/services/raw-capture-service.ts";
-import {
-  type ArchiveRecord,
-  endingWith,
-  type HeaderField,
-  type HttpHead,
-  openPayload,
-  readRecordAt,
-} from "../../archive/warc/index.ts";
+import { type ArchiveRecord, endingWith, type HttpHead, openPayload, readRecordAt } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import { ReplayError } from "../../replay/errors.ts";
 import { lookUpOf, type OriginalParts, readableOriginal, recordKey } from "../../replay/originals.ts";
-import { copiedRecord, infoRecord, isReadable, packedRecord, unlessDamaged } from "../../replay/record-copy.ts";
+import {
+  copiedRecord,
+  infoRecord,
+  isReadable,
+  packedRecord,
+  unlessDamaged,
+  type WrittenRecord,
+} from "../../replay/record-copy.ts";
 import { requestRecord } from "../../replay/variants/recorded-request.ts";
-import type { Search } from "./needed-captures.ts";
+import { type IndexEntry, playerUrl } from "../../replay/wacz/package-index.ts";
+import { RecordProbe } from "../../replay/wacz/record-facts.ts";
+import type { NeededCaptures, Search } from "./needed-captures.ts";
+import {
+  anonymous,
+  type Heads,
+  newFields,
+  requestFields,
+  responseFields,
+  revisitFields,
+  shownHead,
+} from "./written-heads.ts";
 
+export const SITE_FILE = "site.warc.gz";
 /** Each takes about a kilobyte of memory until the index is written. */
 const MAX_RECORDS = 200_000;
 const MAX_NAMED = 1_000;
-const REFERS = /^warc-refers-to/i;
-const OF_BLOCK = /^(?:warc-(?:type|profile|refers-to.*|block-digest|payload-digest|truncated)|content-type)$/i;
-const OF_CODING = /^(?:content-(?:encoding|length)|transfer-encoding)$/i;
-/** Headers of a request that tell who sent it, or from which page. */
-const OF_SENDER = /cookie|auth|token|key|session|secret|passw|referer|origin|url/i;
-/** Those that are known to describe what is asked for. A site can put a credential into any other. */
-const OF_CONTENT = /^(?:accept(?:-\w+)?|content-\w+|host|range|sec-fetch-\w+|transfer-encoding|user-agent)$/i;
+const NO_BLOCK = { length: 0, chunks: () => [] };
 
-export interface WrittenCapture extends StoredCapture {
-  readonly recordDigest: string;
+interface Content {
+  /** The stored record that has it. */
+  readonly original: StoredCapture;
+  /** The record of the package that has it. */
+  readonly held: IndexEntry;
+}
+
+interface Stored extends Pick<StoredCapture, "hash" | "place"> {
+  /** The most bytes to read, where the place has no length. */
+  readonly within?: number;
 }
 
 interface Opened extends AsyncDisposable {
@@ -42,8 +55,8 @@ interface Opened extends AsyncDisposable {
 }
 
 export class SiteWarc {
-  /** With their places in the new file, by the stored record. */
-  readonly written = new Map<string, WrittenCapture>();
+  /** By the stored record. */
+  readonly written = new Map<string, IndexEntry>();
   readonly withoutOriginal = { count: 0, first: [] as Omit<NamedCapture, "collection">[] };
   /** Where its records are from. */
   readonly collections: Set<string>;
@@ -51,8 +64,8 @@ export class SiteWarc {
   readonly #parts: OriginalParts;
   readonly #search: Search;
   readonly #tried = new Set<string>();
-  /** The captures that have the content of originals which are left out, by the record of the original. */
-  readonly #standIns = new Map<string, StoredCapture>();
+  /** What revisits can refer to, by the record of the original and of each revisit. */
+  readonly #contents = new Map<string, Content>();
   #bytes = 0;
 
   constructor(parts: OriginalParts, search: Search) {
@@ -61,9 +74,29 @@ export class SiteWarc {
     this.collections = new Set([search.scope.name]);
   }
 
-  async *file(info: readonly string[], captures: AsyncIterable<StoredCapture>): AsyncGenerator<Uint8Array, void> {
+  /** @param spellings - read after the captures */
+  async *file(
+    info: readonly string[],
+    captures: AsyncIterable<StoredCapture>,
+    spellings: NeededCaptures["spellings"],
+  ): AsyncGenerator<Uint8Array, void> {
     yield* this.#counted([infoRecord(info)]);
-    for await (const capture of captures) yield* this.#add(capture);
+    for await (const capture of captures) {
+      yield* this.#add(capture);
+      // Such as an address with `:80`, which browsers leave out.
+      yield* this.#addSpelling(capture, URL.parse(capture.url)?.href ?? capture.url);
+    }
+    for (const { capture, url } of spellings.values()) yield* this.#addSpelling(capture, url);
+  }
+
+  /** Our replay takes all spellings of an address for one. The player only tries `https:` in place of `http:`. */
+  async *#addSpelling(capture: StoredCapture, address: string): AsyncGenerator<Uint8Array, void> {
+    const url = playerUrl(address);
+    const name = `${recordKey(capture)} ${url}`;
+    const isFound = [url, url.replace(/^http:/, "https:")].includes(playerUrl(capture.url));
+    const content = this.#contents.get(recordKey(capture));
+    if (isFound || content === undefined || this.written.has(name) || surt(url) !== capture.urlkey) return;
+    yield* this.#addReferring({ ...capture, url }, content, name);
   }
 
   async *#add(capture: StoredCapture): AsyncGenerator<Uint8Array, void> {
@@ -74,11 +107,11 @@ export class SiteWarc {
       throw new ReplayError("SELECTION_TOO_LARGE", { most: MAX_RECORDS, what: "captures, resources and originals" });
     if (!(await isReadable(open, capture, signal))) this.unreadable += 1;
     else if (capture.type === "revisit") yield* this.#addRevisit(capture);
-    else
-      yield* this.#write(
-        capture,
-        copiedRecord(open, capture, () => {}, signal),
-      );
+    else {
+      const record = copiedRecord(open, capture, () => {}, signal);
+      const held = yield* this.#write(capture, record, recordKey(capture));
+      if (capture.method === undefined) this.#contents.set(recordKey(capture), { original: capture, held });
+    }
   }
 
   async *#addRevisit(revisit: StoredCapture): AsyncGenerator<Uint8Array, void> {
@@ -86,58 +119,58 @@ export class SiteWarc {
     const lookUp = await lookUpOf(this.#parts, revisit, signal);
     const original = await readableOriginal(this.#parts, lookUp, { collection: scope.name, readable }, signal);
     if (original === undefined) {
-      // A redirect needs no content.
-      if (revisit.redirect !== undefined) return yield* this.#write(revisit, this.#referring(revisit, undefined));
+      if (revisit.redirect !== undefined) return void (yield* this.#addAsResponse(revisit, undefined));
       const { url, timestamp } = revisit;
       if (++this.withoutOriginal.count <= MAX_NAMED) this.withoutOriginal.first.push({ url, timestamp });
       return;
     }
     this.collections.add(original.collection);
+    // In the player, a request with a body has an address that no revisit can name.
+    if (revisit.method !== undefined || original.method !== undefined)
+      return void (yield* this.#addAsResponse(revisit, original));
     if (original.urlkey === revisit.urlkey || site.has(original.url)) yield* this.#add(original);
-    const held = this.written.get(recordKey(original)) ?? this.#standIns.get(recordKey(original));
-    if (held !== undefined) return yield* this.#write(revisit, this.#referring(revisit, held));
-    const status = revisit.status === undefined || revisit.status === 304 ? (original.status ?? 200) : revisit.status;
-    const standIn = { ...revisit, type: "response", mime: original.mime, digest: original.digest, status };
-    this.#standIns.set(recordKey(original), standIn);
-    yield* this.#write(standIn, this.#withContent(standIn, original));
+    const known = this.#contents.get(recordKey(original));
+    if (known !== undefined) yield* this.#addReferring(revisit, known, recordKey(revisit));
+    const content = known ?? { original, held: yield* this.#addAsResponse(revisit, original) };
+    this.#contents.set(recordKey(original), content).set(recordKey(revisit), content);
   }
 
-  /** The revisit, which names no other capture than this one. */
-  async *#referring(revisit: StoredCapture, original: StoredCapture | undefined): AsyncGenerator<Uint8Array, void> {
-    await using opened = await this.#open(revisit);
-    const { headers, block, version } = opened.record;
-    const named = fieldOf(headers, "warc-refers-to-target-uri") ?? revisit.url;
-    const reference: readonly HeaderField[] =
-      original === undefined
-        ? []
-        : [
-            ["WARC-Refers-To-Target-URI", original.url],
-            ["WARC-Refers-To-Date", original.timestamp.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z")],
-          ];
-    const fields = surt(named) === original?.urlkey ? headers : [...without(headers, REFERS), ...reference];
-    yield* packedRecord({ version: version || "1.0", fields, block, offset: revisit.place.offset });
+  /** Writes a revisit of a record in the package. @param name - not that of the stored record, for a further spelling */
+  async *#addReferring(
+    capture: StoredCapture,
+    { original, held }: Content,
+    name: string,
+  ): AsyncGenerator<Uint8Array, void> {
+    const own = await this.#headOf(capture);
+    const shown = shownHead(own, await this.#headOf(original), this.written.has(recordKey(original)));
+    const head = headBytes(shown);
+    const { version, fields } = name === recordKey(capture) ? own : { version: "1.0", fields: newFields(capture) };
+    const block = { length: head.length, chunks: () => [head] };
+    const row = { ...capture, type: "revisit", mime: "warc/revisit", digest: original.digest, status: shown.status };
+    yield* this.#write(row, packedRecord({ version, fields: revisitFields(fields, held), block, offset: 0 }), name);
   }
 
-  /** The response that the revisit stands for: its own head, and the content of the original. */
-  async *#withContent(revisit: StoredCapture, original: StoredCapture): AsyncGenerator<Uint8Array, void> {
-    const [own, stored] = [await this.#headOf(revisit), await this.#headOf(original)];
-    await using opened = await this.#open(original);
-    const { block, headers, contentType = "application/octet-stream" } = opened.record;
-    const ofOriginal = stored.http?.headers ?? [["Content-Type", contentType] as const];
-    // A revisit with status 304 has no head that fits the content.
-    const http = own.http?.status === revisit.status ? own.http : undefined;
-    const head = headBytes((http ?? stored.http)?.startLine ?? "HTTP/1.1 200 OK", [
-      ...(http ? without(http.headers, OF_CODING) : only(ofOriginal, /^content-type$/i)),
-      ...only(ofOriginal, OF_CODING),
-    ]);
-    const fields: readonly HeaderField[] = [
-      ["WARC-Type", "response"],
-      ...without(own.fields, OF_BLOCK),
-      ...only(headers, /^warc-(?:payload-digest|truncated)$/i),
-      ["Content-Type", "application/http; msgtype=response"],
-    ];
-    const content = withHead(head, block, stored.http?.length ?? 0);
-    yield* packedRecord({ version: own.version, fields, block: content, offset: original.place.offset });
+  /** Writes the response that a revisit stands for. @param original - a redirect needs none */
+  async *#addAsResponse(
+    revisit: StoredCapture,
+    original: StoredCapture | undefined,
+  ): AsyncGenerator<Uint8Array, IndexEntry> {
+    const [own, stored] = [await this.#headOf(revisit), original && (await this.#headOf(original))];
+    const shown = shownHead(own, stored, false);
+    await using opened = original && (await this.#open(original));
+    const block = withHead(headBytes(shown), opened?.record.block ?? NO_BLOCK, stored?.http?.length ?? 0);
+    const { mime = "-", digest = "-", place = revisit.place } = original ?? {};
+    const record = packedRecord({
+      version: own.version,
+      fields: responseFields(own.fields, stored),
+      block,
+      offset: place.offset,
+    });
+    return yield* this.#write(
+      { ...revisit, type: "response", mime, digest, status: shown.status },
+      record,
+      recordKey(revisit),
+    );
   }
 
   /** Replay tells captures of one URL apart by the method, body and headers of their requests. */
@@ -145,35 +178,39 @@ export class SiteWarc {
     const find = async () => {
       await using file = await this.#parts.integrity.open(capture.hash);
       const found = await requestRecord(file, capture.place, this.#search.signal);
-      const stored = found && { hash: capture.hash, place: { offset: found.offset, length: 0, skip: 0 } };
-      return stored && { stored, ...(await this.#headOf(stored)) };
+      if (found === undefined) return undefined;
+      // Its stored length is unknown. Compression adds far less than this to the stated one.
+      const length = Math.ceil(1.1 * (Number(fieldOf(found.headers, "content-length")) + found.headers.join().length));
+      const stored = { hash: capture.hash, place: { offset: found.offset, length: 0, skip: 0 }, within: length + 256 };
+      return { stored, ...(await this.#headOf(stored)) };
     };
     const request = await unlessDamaged(find());
     if (request?.http === undefined) return;
     const { stored, http, version } = request;
     const response = await this.#headOf(capture);
     const kept = anonymous(http.headers, response.http?.headers ?? []);
-    const responseId = fieldOf(response.fields, "warc-record-id");
-    const fields: readonly HeaderField[] = [
-      ...only(request.fields, /^(?:warc-(?:type|target-uri|date)|content-type)$/i),
-      ["WARC-Record-ID", `<urn:uuid:${randomUUID()}>`],
-      ...(responseId === undefined ? [] : [["WARC-Concurrent-To", responseId] as const]),
-    ];
+    const fields = requestFields(request, response);
     await using opened = await this.#open(stored);
-    const block = withHead(headBytes(http.startLine, kept), opened.record.block, http.length);
+    const block = withHead(headBytes({ ...http, headers: kept }), opened.record.block, http.length);
     yield* packedRecord({ version, fields, block, offset: stored.place.offset });
   }
 
-  async *#write(capture: StoredCapture, record: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  async *#write(
+    capture: StoredCapture,
+    record: AsyncIterable<Uint8Array>,
+    name: string,
+  ): AsyncGenerator<Uint8Array, IndexEntry> {
     const offset = this.#bytes;
-    const digest = createHash("sha256");
+    const probe = new RecordProbe();
     for await (const chunk of this.#counted(record)) {
-      digest.update(chunk);
+      probe.update(chunk);
       yield chunk;
     }
     const place = { offset, length: this.#bytes - offset, skip: 0 };
-    this.written.set(recordKey(capture), { ...capture, place, recordDigest: `sha256:${digest.digest("hex")}` });
-    yield* this.#counted(this.#request(capture));
+    const entry = { capture: { ...capture, place }, filename: SITE_FILE, facts: probe.facts() };
+    this.written.set(name, entry);
+    if (name === recordKey(capture)) yield* this.#counted(this.#request(capture));
+    return entry;
   }
 
   async *#counted(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
@@ -183,39 +220,28 @@ export class SiteWarc {
     }
   }
 
-  async #open({ hash, place }: Pick<StoredCapture, "hash" | "place">): Promise<Opened> {
+  async #open({ hash, place, within = place.length }: Stored): Promise<Opened> {
     await using stack = new AsyncDisposableStack();
     const file = stack.use(await this.#parts.integrity.open(hash));
-    const { record } = stack.use(await readRecordAt(endingWith(file, place), place, this.#search.signal));
+    const { record } = stack.use(
+      await readRecordAt(endingWith(file, { ...place, length: within || 0 }), place, this.#search.signal),
+    );
     const held = stack.move();
     return { record, [Symbol.asyncDispose]: () => held.disposeAsync() };
   }
 
-  async #headOf(
-    stored: Pick<StoredCapture, "hash" | "place">,
-  ): Promise<{ version: string; fields: readonly HeaderField[]; http: HttpHead | undefined }> {
+  async #headOf(stored: Stored): Promise<Heads> {
     await using opened = await this.#open(stored);
     const { version, headers } = opened.record;
     return { version: version || "1.0", fields: headers, http: (await openPayload(opened.record)).http };
   }
 }
 
-const only = (fields: readonly HeaderField[], names: RegExp) => fields.filter(([name]) => names.test(name));
-const without = (fields: readonly HeaderField[], names: RegExp) => fields.filter(([name]) => !names.test(name));
-
-/** Unknown headers keep only their names, which replay compares too. */
-function anonymous(request: readonly HeaderField[], response: readonly HeaderField[]): readonly HeaderField[] {
-  const compared = new Set([...PART_HEADERS, ...variedHeaders(response)]);
-  return without(request, OF_SENDER)
-    .filter(([, value]) => !value.includes("://"))
-    .map(([name, value]) => [name, OF_CONTENT.test(name) || compared.has(name.toLowerCase()) ? value : ""]);
-}
-
-const headBytes = (startLine: string, headers: readonly HeaderField[]): Buffer =>
+const headBytes = ({ startLine, headers }: Pick<HttpHead, "startLine" | "headers">): Buffer =>
   Buffer.from(`${[startLine, ...headers.map(([name, value]) => `${name}: ${value}`)].join("\r\n")}\r\n\r\n`);
 
 /** A block whose first `oldBytes` are replaced. */
-function withHead(head: Buffer, block: ArchiveRecord["block"], oldBytes: number) {
+function withHead(head: Buffer, block: WrittenRecord["block"], oldBytes: number) {
   return {
     length: head.length + block.length - oldBytes,
     async *chunks(): AsyncGenerator<Uint8Array, void> {

@@ -1,10 +1,11 @@
 /**
- * Sorts any number of lines in bounded memory: sorted runs in a temporary folder, merged at the end.
+ * Sorts any number of lines in bounded memory: sorted runs in temporary files, merged at the end.
  *
  * Duplicate lines are removed, as pywb's indexer does.
  */
+import { randomUUID } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -27,8 +28,7 @@ export class LineSorter implements AsyncDisposable {
   #lines: string[] = [];
   #chars = 0;
   #runs: string[] = [];
-  #made = 0;
-  #folder: string | undefined;
+  readonly #made: string[] = [];
 
   constructor(options: LineSorterOptions = {}) {
     this.#parent = options.folder ?? tmpdir();
@@ -51,7 +51,7 @@ export class LineSorter implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#folder !== undefined) await rm(this.#folder, { recursive: true, force: true });
+    for (const path of this.#made) await rm(path, { force: true });
   }
 
   async #spill(): Promise<void> {
@@ -66,10 +66,9 @@ export class LineSorter implements AsyncDisposable {
   }
 
   async #writeRun(lines: Iterable<string> | AsyncIterable<string>): Promise<void> {
-    this.#folder ??= await mkdtemp(join(this.#parent, "archive-sort-"));
-    const path = join(this.#folder, String(this.#made));
-    this.#made += 1;
-    await writeFile(path, batches(lines));
+    const path = join(this.#parent, `archive-sort-${randomUUID()}`);
+    this.#made.push(path);
+    await writeFile(path, batches(lines), { flag: "wx", mode: 0o600 });
     this.#runs.push(path);
   }
 

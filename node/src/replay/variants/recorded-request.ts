@@ -6,14 +6,21 @@ import {
   type ByteSource,
   endingWith,
   type HeaderField,
+  memorySource,
   openPayload,
   type RecordPlace,
   readRecordAt,
+  recordStart,
+  SourceWindow,
 } from "../../archive/warc/index.ts";
 import { fieldOf } from "../../model/captures/header-field.ts";
 
 /** Stored bytes of a request with many cookies. */
 const REQUEST_BYTES = 32 * 1024;
+/** Most heads are found in the first of these, so the others are rarely read. */
+const STEPS = [1_024, 4_096, REQUEST_BYTES];
+/** The head of any record but a request, or both heads of a request. */
+const HEADS = /^(?:(?![\w-]+-Type:[^\r]*request)[^\r\n]+\r\n)+\r\n|\r\n\r\n.*?\r\n\r\n/is;
 /** Of an uncompressed record, a gzip member, and a Zstandard frame. */
 const STARTS = new RegExp(["WARC/[01]\\.", "\x1f\x8b\x08", "\\(\xb5/\xfd"].join("|"), "g");
 /** Other data may look like the start of a record. */
@@ -45,14 +52,17 @@ export async function requestRecord(
   if (response === undefined) return undefined;
   const after = await recordAfter(file, place, signal);
   if (pairing(response, after) === "linked") return after;
-  const before = await recordBefore(file, place, signal);
+  // Tools that write the request first name it in the response.
+  const steps = linkOf(response) === undefined ? STEPS.slice(0, -1) : STEPS;
+  const before = await recordBefore(file, place, steps, signal);
   if (pairing(response, before) === "linked") return before;
   return [after, before].find((other) => pairing(response, other) === "adjacent");
 }
 
+const linkOf = ({ headers }: Neighbour): string | undefined => fieldOf(headers, "warc-concurrent-to");
+
 function pairing(response: Neighbour, other: Neighbour | undefined): "linked" | "adjacent" | undefined {
   if (other?.request === undefined || other.targetUri !== response.targetUri) return undefined;
-  const linkOf = ({ headers }: Neighbour) => fieldOf(headers, "warc-concurrent-to");
   const idOf = ({ headers }: Neighbour) => fieldOf(headers, "warc-record-id") ?? "";
   if (linkOf(other) === idOf(response) || linkOf(response) === idOf(other)) return "linked";
   return linkOf(other) === undefined && linkOf(response) === undefined ? "adjacent" : undefined;
@@ -66,30 +76,52 @@ async function recordAfter(file: ByteSource, { offset, length }: RecordPlace, si
     : recordAt(file, { offset: offset + length + gap, length: REQUEST_BYTES, skip: 0 }, signal);
 }
 
-async function recordBefore(file: ByteSource, { offset: end }: RecordPlace, signal: AbortSignal) {
-  const from = Math.max(0, end - REQUEST_BYTES);
-  let text = "";
-  while (from + text.length < end) {
-    const part = await file.read(from + text.length, end - from - text.length);
-    if (part.length === 0) return undefined;
-    text += Buffer.from(part).toString("latin1");
-  }
-  for (const { index } of [...text.matchAll(STARTS)].slice(-MAX_STARTS).reverse()) {
-    const found = await recordAt(file, { offset: from + index, length: text.length - index, skip: 0 }, signal);
-    if (found !== undefined) return found;
+async function recordBefore(
+  file: ByteSource,
+  { offset: end }: RecordPlace,
+  steps: readonly number[],
+  signal: AbortSignal,
+) {
+  for (const bytes of steps) {
+    const from = Math.max(0, end - bytes);
+    const text = (await bytesAt(file, from, end - from)).toString("latin1");
+    for (const { index } of [...text.matchAll(STARTS)].slice(-MAX_STARTS).reverse()) {
+      const found = await recordAt(file, { offset: from + index, length: text.length - index, skip: 0 }, signal);
+      if (found !== undefined) return found;
+    }
   }
   return undefined;
 }
 
 /** @param place - its length is the most that is read */
 async function recordAt(file: ByteSource, place: RecordPlace, signal: AbortSignal): Promise<Neighbour | undefined> {
+  const { offset } = place;
+  const heads = await headsAt(file, place);
   try {
-    await using opened = await readRecordAt(endingWith(file, place), { offset: place.offset, skip: 0 }, signal);
+    await using opened = await (heads === undefined
+      ? readRecordAt(endingWith(file, place), { offset, skip: 0 }, signal)
+      : readRecordAt(memorySource(heads), { offset: 0, skip: 0, length: heads.length }, signal));
     const { type, headers, targetUri } = opened.record;
     const request = type === "request" ? (await openPayload(opened.record)).http?.headers : undefined;
-    return { headers, targetUri, request, offset: place.offset };
+    return { headers, targetUri, request, offset };
   } catch (error) {
     if (error instanceof WarcError) return undefined;
     throw error;
   }
+}
+
+/** The record up to the end of its heads, decoded. `undefined` if only the full reader can tell. */
+async function headsAt(file: ByteSource, { offset, length }: RecordPlace): Promise<Buffer | undefined> {
+  for (const bytes of STEPS) {
+    const start = recordStart(await bytesAt(file, offset, Math.min(bytes, length)));
+    if (start === undefined) return undefined;
+    const heads = HEADS.exec(start.toString("latin1", 0, REQUEST_BYTES));
+    // One more byte, so that a record without a request has a block too.
+    if (heads !== null) return start.subarray(0, heads.index + heads[0].length + 1);
+  }
+  return undefined;
+}
+
+async function bytesAt(file: ByteSource, offset: number, length: number): Promise<Buffer> {
+  return Buffer.from(await new SourceWindow(file, 0).view(offset, length));
 }

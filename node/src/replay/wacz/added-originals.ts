@@ -2,16 +2,15 @@
  * Makes a package replay alone. It writes one more WARC file, with the originals of revisits that a player would not find
  * in the package: they are in another collection, or in a file whose records it cannot open.
  */
-import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import type { NamedCapture, OriginalSources } from "../../archive/services/raw-capture-service.ts";
-import { compareLines } from "../cdx-queries/cdxj.ts";
 import { openScope } from "../cdx-queries/joined-captures.ts";
 import { EarlierContents, lookUpOf, type OriginalParts, readableOriginal, recordKey } from "../originals.ts";
 import { copiedRecord } from "../record-copy.ts";
+import type { IndexEntry } from "./package-index.ts";
+import { RecordProbe } from "./record-facts.ts";
 
-/** The name of the file. It stands in the place of a hash. */
-export const ORIGINALS = "originals";
+export const ORIGINALS = "originals.warc.gz";
 /** Each takes about a kilobyte of memory until the index is written. Revisits of further ones count as lacking. */
 const MAX_ORIGINALS = 100_000;
 const MAX_NAMED = 1_000;
@@ -32,9 +31,7 @@ export class AddedOriginals {
   readonly #parts: OriginalParts;
   readonly #contents: PackageContents;
   /** By the stored record. */
-  readonly #added = new Map<string, StoredCapture>();
-  /** Hex, by the offset in the new file. */
-  readonly #digests = new Map<number, string>();
+  readonly added = new Map<string, IndexEntry>();
   #bytes = 0;
 
   constructor(parts: OriginalParts, contents: PackageContents) {
@@ -53,17 +50,6 @@ export class AddedOriginals {
     for await (const batch of batches) for (const revisit of batch.filter(isOpen)) yield* this.#provide(revisit);
   }
 
-  /** The captures of the file, in index order. */
-  captures(): readonly StoredCapture[] {
-    return [...this.#added.values()].sort(
-      (a, b) => compareLines(a.urlkey, b.urlkey) || compareLines(a.timestamp, b.timestamp),
-    );
-  }
-
-  digestAt(offset: number): string | undefined {
-    return this.#digests.get(offset);
-  }
-
   async *#provide(revisit: StoredCapture): AsyncGenerator<Uint8Array, void> {
     const { collection, serves, signal } = this.#contents;
     const lookUp = await lookUpOf(this.#parts, revisit, signal);
@@ -73,9 +59,9 @@ export class AddedOriginals {
     const outside = inPackage
       ? undefined
       : await readableOriginal(this.#parts, lookUp, { collection, readable }, signal);
-    if (outside !== undefined && !this.#added.has(recordKey(outside)) && this.#added.size < MAX_ORIGINALS)
+    if (outside !== undefined && !this.added.has(recordKey(outside)) && this.added.size < MAX_ORIGINALS)
       yield* this.#add(outside, () => confirm(outside.collection));
-    const original = outside === undefined ? inPackage : this.#added.get(recordKey(outside));
+    const original = outside === undefined ? inPackage : this.added.get(recordKey(outside))?.capture;
     if (original === undefined) {
       this.lacking.count += 1;
       if (this.lacking.count <= MAX_NAMED) this.lacking.first.push({ url: revisit.url, timestamp: revisit.timestamp });
@@ -84,14 +70,13 @@ export class AddedOriginals {
 
   async *#add(original: StoredCapture, confirm: () => void): AsyncGenerator<Uint8Array, void> {
     const offset = this.#bytes;
-    const digest = createHash("sha256");
+    const probe = new RecordProbe();
     for await (const chunk of copiedRecord(this.#parts.integrity.open, original, confirm, this.#contents.signal)) {
-      digest.update(chunk);
+      probe.update(chunk);
       this.#bytes += chunk.length;
       yield chunk;
     }
-    this.#digests.set(offset, digest.digest("hex"));
     const place = { offset, length: this.#bytes - offset, skip: 0 };
-    this.#added.set(recordKey(original), { ...original, hash: ORIGINALS, place });
+    this.added.set(recordKey(original), { capture: { ...original, place }, filename: ORIGINALS, facts: probe.facts() });
   }
 }

@@ -2,8 +2,8 @@
  * Hashes records while their files are written into a package, and keeps the digests until the index is written. The index
  * is ordered by URL, so reading the records again would take a request for almost each one in a bucket.
  */
-import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
+import { type RecordFacts, RecordProbe } from "./record-facts.ts";
 
 type Captures = readonly Pick<StoredCapture, "place">[];
 
@@ -20,10 +20,12 @@ export interface FileWithRecords {
   readonly batches: () => AsyncIterable<Captures>;
 }
 
-/** A row of a file's table has the offset of a record, its length, and its SHA-256. */
+/** A row of a file's table has the offset of a record, its length, its SHA-256, its milliseconds, and whether it opens. */
 const NUMBER_BYTES = 6;
 const DIGEST_AT = 2 * NUMBER_BYTES;
-const ROW_BYTES = DIGEST_AT + 32;
+const TIME_AT = DIGEST_AT + 32;
+const OPENS_AT = TIME_AT + 2;
+const ROW_BYTES = OPENS_AT + 1;
 /** Estimated memory of an empty table. */
 const TABLE_BYTES = 300;
 
@@ -51,8 +53,8 @@ export class KeptDigests implements Disposable {
     this.#tables.set(file.hash, table);
   }
 
-  /** @returns hex; `undefined` if it was not kept */
-  of({ hash, place }: Pick<StoredCapture, "hash" | "place">): string | undefined {
+  /** @returns `undefined` if they were not kept */
+  of({ hash, place }: Pick<StoredCapture, "hash" | "place">): RecordFacts | undefined {
     const table = this.#tables.get(hash);
     if (table === undefined) return undefined;
     for (let low = 0, high = table.length / ROW_BYTES; low < high;) {
@@ -61,7 +63,7 @@ export class KeptDigests implements Disposable {
       const { start, end } = rangeAt(table, at);
       if (start < place.offset) low = middle + 1;
       else if (start > place.offset) high = middle;
-      else return end - start === place.length ? table.toString("hex", at + DIGEST_AT, at + ROW_BYTES) : undefined;
+      else return end - start === place.length ? factsAt(table, at) : undefined;
     }
     return undefined;
   }
@@ -94,20 +96,31 @@ async function tableOf({ captures, batches }: FileWithRecords): Promise<Buffer> 
 async function* withDigests(table: Buffer, content: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
   let at = 0;
   let position = 0;
-  let digest = createHash("sha256");
+  let probe = new RecordProbe();
   for await (const chunk of content) {
     for (; at < table.length; at += ROW_BYTES) {
       const { start, end } = rangeAt(table, at);
-      digest.update(chunk.subarray(Math.max(0, start - position), end - position));
+      probe.update(chunk.subarray(Math.max(0, start - position), end - position));
       if (end > position + chunk.length) break;
-      digest.digest().copy(table, at + DIGEST_AT);
-      digest = createHash("sha256");
+      writeFacts(table, at, probe.facts());
+      probe = new RecordProbe();
     }
     position += chunk.length;
     yield chunk;
   }
   // The last record of a truncated file.
-  if (at < table.length) digest.digest().copy(table, at + DIGEST_AT);
+  if (at < table.length) writeFacts(table, at, probe.facts());
+}
+
+function writeFacts(table: Buffer, at: number, { digest, milliseconds, opens }: RecordFacts): void {
+  table.write(digest, at + DIGEST_AT, "hex");
+  table.writeUInt16BE(milliseconds, at + TIME_AT);
+  table[at + OPENS_AT] = Number(opens);
+}
+
+function factsAt(table: Buffer, at: number): RecordFacts {
+  const digest = table.toString("hex", at + DIGEST_AT, at + TIME_AT);
+  return { digest, milliseconds: table.readUInt16BE(at + TIME_AT), opens: table[at + OPENS_AT] === 1 };
 }
 
 function rangeAt(table: Buffer, at: number): { readonly start: number; readonly end: number } {

@@ -15,7 +15,7 @@ const at = (offset: number, length: number) => captureOf({ urlkey: "", hash, pla
 const CAPTURES = [at(10, 90), at(100, 1), at(101, 499), at(800, 100), at(950, 100)];
 const EXPECTED = CAPTURES.map(({ place: { offset, length } }) => {
   const record = FILE.subarray(offset, offset + length);
-  return `sha256:${createHash("sha256").update(record).digest("hex")}`;
+  return createHash("sha256").update(record).digest("hex");
 });
 const source = { ...memorySource(FILE), path: "", [Symbol.asyncDispose]: async () => {} };
 
@@ -32,7 +32,7 @@ async function write(kept: KeptDigests, chunkBytes: number): Promise<void> {
 
 async function digestsOf(kept: KeptDigests, open: OpenFile): Promise<readonly (string | undefined)[]> {
   const digests = await recordDigests(CAPTURES, { kept, open }, signal);
-  return CAPTURES.map((capture) => digests.get(capture));
+  return CAPTURES.map((capture) => digests.get(capture)?.digest);
 }
 
 test.each([1, 7, 100, 1_000])("a file that is written in chunks of %i bytes is not read again", async (chunkBytes) => {

@@ -1,12 +1,12 @@
 /**
- * Computes the `recordDigest` of index lines, with which a player verifies a record without reading the whole file. It
- * is the SHA-256 of the stored bytes at the line's offset and length, still compressed, as py-wacz writes it.
+ * Provides the `recordDigest` of index lines, with which a player verifies a record without reading the whole file, and the
+ * other facts of `record-facts.ts`.
  */
-import { createHash } from "node:crypto";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { isFileFault } from "../../archive/storage/errors.ts";
 import type { FileSource } from "../../archive/warc/index.ts";
 import type { KeptDigests } from "./kept-digests.ts";
+import { type RecordFacts, RecordProbe } from "./record-facts.ts";
 
 export type OpenFile = (hash: string) => Promise<FileSource>;
 
@@ -26,11 +26,11 @@ export async function recordDigests(
   captures: readonly StoredCapture[],
   { kept, open }: DigestSources,
   signal: AbortSignal,
-): Promise<ReadonlyMap<StoredCapture, string>> {
-  const digests = new Map<StoredCapture, string>();
+): Promise<ReadonlyMap<StoredCapture, RecordFacts>> {
+  const digests = new Map<StoredCapture, RecordFacts>();
   for (const capture of captures) {
     const digest = kept.of(capture);
-    if (digest !== undefined) digests.set(capture, `sha256:${digest}`);
+    if (digest !== undefined) digests.set(capture, digest);
   }
   const others = captures.filter((capture) => capture.place.length > 0 && !digests.has(capture));
   const files = [...Map.groupBy(others, ({ hash }) => hash)];
@@ -53,18 +53,18 @@ async function* digestsIn(
   source: FileSource,
   captures: readonly StoredCapture[],
   signal: AbortSignal,
-): AsyncGenerator<readonly [StoredCapture, string], void> {
+): AsyncGenerator<readonly [StoredCapture, RecordFacts], void> {
   for (const { start, end, members } of runsOf(captures)) {
-    const digests = members.map((capture) => ({ capture, digest: createHash("sha256") }));
+    const digests = members.map((capture) => ({ capture, probe: new RecordProbe() }));
     for (let position = start; position < end; position += READ_BYTES) {
       signal.throwIfAborted();
       const bytes = await source.read(position, Math.min(READ_BYTES, end - position));
-      for (const { capture, digest } of digests) {
+      for (const { capture, probe } of digests) {
         const from = capture.place.offset - position;
-        digest.update(bytes.subarray(Math.max(0, from), Math.max(0, from + capture.place.length)));
+        probe.update(bytes.subarray(Math.max(0, from), Math.max(0, from + capture.place.length)));
       }
     }
-    for (const { capture, digest } of digests) yield [capture, `sha256:${digest.digest("hex")}`];
+    for (const { capture, probe } of digests) yield [capture, probe.facts()];
   }
 }
 

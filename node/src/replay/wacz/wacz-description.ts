@@ -30,9 +30,16 @@ const COUNTED = [
     "unindexedCaptures",
     "Captures that are in the files but not in the index, because they are compressed together with others",
   ],
-  ["unplayableCaptures", "Captures that players cannot open, because they are in ARC or Zstandard files"],
+  [
+    "unplayableCaptures",
+    "Captures that ReplayWeb.page cannot open, such as ranges of a file, and in the package of a whole collection those in ARC or Zstandard files and some kinds of revisits",
+  ],
   ["unreadableCaptures", "Captures that are missing here, because the archive cannot read them"],
   ["partlyReadCaptures", "Captures whose resources may be missing here, because they could not be searched in full"],
+  [
+    "unassignedResources",
+    "Resources that are left out although scripts of these pages may load them, because nothing tells which page requested them",
+  ],
 ] as const;
 
 export class Description {
@@ -41,6 +48,7 @@ export class Description {
   unplayableCaptures = 0;
   unreadableCaptures = 0;
   partlyReadCaptures = 0;
+  unassignedResources = 0;
   readonly #resources = new PackedBytes();
 
   /** @param about - `title`: the original name of an archive file */

@@ -1,13 +1,12 @@
 /**
  * Writes a collection as a WACZ file, which players such as ReplayWeb.page open without a server
- * (https://specs.webrecorder.net/wacz/1.1.1/). The archive files are in it as they were received. Nothing is written to
- * disk, and each file takes some 300 bytes of memory until the end.
+ * (https://specs.webrecorder.net/wacz/1.1.1/). The archive files are in it as they were received. Only a large index is
+ * written to disk, and each file takes some 300 bytes of memory until the end.
  *
  * A file that is lost, or that cannot be read to its end, is left out, with its captures, and `datapackage.json` names
  * it. Otherwise one such file would block the export of all others. It also says what else a player will not find.
  */
 import { createHash } from "node:crypto";
-import { gzipSync } from "node:zlib";
 import type { PackageService, StoredFiles } from "../../archive/archive.ts";
 import type { CatalogBlob } from "../../archive/catalog/blob-row.ts";
 import type { CaptureIndex } from "../../archive/catalog/capture-index.ts";
@@ -17,12 +16,12 @@ import { isFileFault, type StorageError } from "../../archive/storage/errors.ts"
 import { prepend } from "../../archive/warc/index.ts";
 import { fileName } from "../../contract/collections/file-name.ts";
 import { type PackageSigner, packageOwner, signPackage } from "../../protocol/package-signature.ts";
-import { asciiJson, cdxjLine } from "../cdx-queries/cdxj.ts";
-import { mergeCaptures } from "../cdx-queries/joined-captures.ts";
+import { asciiJson } from "../cdx-queries/cdxj.ts";
 import type { OriginalParts } from "../originals.ts";
 import { AddedOriginals, ORIGINALS } from "./added-originals.ts";
 import { type DigestMemory, KeptDigests } from "./kept-digests.ts";
-import { type DigestSources, type OpenFile, recordDigests } from "./record-digests.ts";
+import { type IndexEntry, indexParts, isPlayableFile, playerUrl } from "./package-index.ts";
+import { type OpenFile, recordDigests } from "./record-digests.ts";
 import { type About, Description, SOFTWARE } from "./wacz-description.ts";
 import { type Bytes, ZipWriter } from "./zip-writer.ts";
 
@@ -32,6 +31,8 @@ export interface PackageParts extends OriginalParts {
   readonly open: OpenFile;
   /** Whether other archives hold content of the collection that this one does not. */
   readonly holdsPart: (collection: string) => Promise<boolean>;
+  /** For temporary files. It is emptied at the start of the node. */
+  readonly folder: string;
   /** Page titles by key. */
   readonly titles: (
     collection: string,
@@ -42,13 +43,11 @@ export interface PackageParts extends OriginalParts {
   readonly signer?: (() => PackageSigner) | undefined;
 }
 
-/** Captures in one compressed part of the index, of which a player reads one at a time. */
-const PART_LINES = 3_000;
 const ALL = { keyFrom: "", keyTo: "\uffff", timeFrom: undefined, timeTo: undefined, descending: false } as const;
 const STORED = { isPacked: false };
 const PACKED = { isPacked: true };
 const DESCRIPTION = "datapackage.json";
-/** Enough for the digests of 750,000 records. */
+/** Enough for the digests of 700,000 records. */
 const DIGEST_MEMORY_BYTES = 32 * 1024 ** 2;
 
 export function createPackageService(parts: PackageParts): Pick<PackageService, "wacz"> {
@@ -65,7 +64,7 @@ async function* packageOf(
   given: PackageParts & { readonly memory: DigestMemory; readonly check: Parameters<PackageService["wacz"]>[3] },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void> {
-  const { index, stored, open, titles, signer, memory } = given;
+  const { index, stored, open, titles, memory } = given;
   const created = new Date();
   // Before the files are listed: those that arrive later are not in the package.
   const isPart = await given.holdsPart(collection);
@@ -101,26 +100,41 @@ async function* packageOf(
   const originals = new AddedOriginals(given, { collection, sources, serves, signal });
   const added = originals.file(scan());
   const first = await added.next();
-  const path = `archive/${ORIGINALS}.warc.gz`;
+  const path = `archive/${ORIGINALS}`;
   if (first.done !== true) yield* zip.entry(path, described.noted({ path }, prepend(first.value, added)), STORED);
-  const digestOf = (one: Pick<StoredCapture, "hash" | "place">) =>
-    one.hash === ORIGINALS ? originals.digestAt(one.place.offset) : kept.of(one);
-  const indexed = mergeCaptures([addressable(scan(), extensions, described), batchOf(originals.captures())], ALL);
-  const lines = indexLines(indexed, extensions, { kept: { of: digestOf }, open }, signal);
+  const entries = async function* (): AsyncGenerator<readonly IndexEntry[], void> {
+    for await (const batch of scan()) {
+      // An index line can only address a record at its offset, not one inside a compressed member.
+      const captures = batch.filter(({ place }) => place.skip === 0);
+      described.unindexedCaptures += batch.length - captures.length;
+      const facts = await recordDigests(captures, { kept, open }, signal);
+      const nameOf = ({ hash }: StoredCapture): string => `${hash}${extensions.get(hash)}`;
+      yield captures.map((capture) => ({ capture, filename: nameOf(capture), facts: facts.get(capture) }));
+    }
+    yield [...originals.added.values()];
+  };
   const pages = pageLines(playable(scan(), extensions), originals.pageKeys, titlesOf);
   const about = { title: collection, created, revisits: originals.lacking, isPart };
-  yield* packageEnd({ zip, described, signer }, { lines, pages, about });
+  yield* packageEnd(given, { zip, described, entries: entries(), pages, about });
+}
+
+interface PackageEnd {
+  readonly zip: ZipWriter;
+  readonly described: Description;
+  readonly entries: Parameters<typeof indexParts>[0];
+  readonly pages: Bytes;
+  readonly about: Omit<About, "signer">;
 }
 
 /** What follows the archive files: the index, the list of pages, and the signed description. */
 export async function* packageEnd(
-  { zip, described, signer }: { zip: ZipWriter; described: Description; signer?: PackageParts["signer"] },
-  { lines, pages, about }: { lines: AsyncIterable<readonly string[]>; pages: Bytes; about: Omit<About, "signer"> },
+  { signer, folder }: Pick<PackageParts, "signer" | "folder">,
+  { zip, described, entries, pages, about }: PackageEnd,
 ): AsyncGenerator<Uint8Array, void> {
   const add = (path: string, content: Bytes, options: typeof STORED | typeof PACKED) =>
     zip.entry(path, described.noted({ path }, content), options);
   const parts: string[] = ['!meta 0 {"format": "cdxj-gzip-1.0", "filename": "index.cdx.gz"}\n'];
-  yield* add("indexes/index.cdx.gz", indexParts(lines, parts), STORED);
+  yield* add("indexes/index.cdx.gz", indexParts(entries, { parts, described, folder }), STORED);
   yield* add("indexes/index.idx", [Buffer.from(parts.join(""))], PACKED);
   yield* add("pages/pages.jsonl", pages, PACKED);
   // The digest of the description, which makes a change to any file detectable.
@@ -186,70 +200,13 @@ async function* held(batches: Batches, extensions: ReadonlyMap<string, string>):
   for await (const batch of batches) yield batch.filter(({ hash }) => extensions.has(hash));
 }
 
-/** Extensions of the files that players can read record by record. */
-const PLAYABLE: ReadonlySet<string> = new Set([".warc", ".warc.gz"]);
-
 /** Players cannot open captures of ARC files, of files packed by zstd, and inside a compressed member. */
 function isPlayable({ hash, place }: StoredCapture, extensions: ReadonlyMap<string, string>): boolean {
-  return place.skip === 0 && PLAYABLE.has(extensions.get(hash) ?? "");
+  return place.skip === 0 && isPlayableFile(extensions.get(hash) ?? "");
 }
 
 async function* playable(batches: Batches, extensions: ReadonlyMap<string, string>): Batches {
   for await (const batch of batches) yield batch.filter((capture) => isPlayable(capture, extensions));
-}
-
-/** An index line can only address a record at its offset, not one inside a compressed member. */
-async function* addressable(
-  batches: Batches,
-  extensions: ReadonlyMap<string, string>,
-  described: Description,
-): Batches {
-  for await (const batch of batches) {
-    const captures = batch.filter(({ place }) => place.skip === 0);
-    described.unindexedCaptures += batch.length - captures.length;
-    described.unplayableCaptures += captures.filter((capture) => !isPlayable(capture, extensions)).length;
-    yield* batchOf(captures);
-  }
-}
-
-async function* batchOf(captures: readonly StoredCapture[]): Batches {
-  if (captures.length > 0) yield captures;
-}
-
-async function* indexLines(
-  batches: Batches,
-  extensions: ReadonlyMap<string, string>,
-  sources: DigestSources,
-  signal: AbortSignal,
-): AsyncGenerator<readonly string[], void> {
-  const nameOf = ({ hash }: StoredCapture): string =>
-    `${hash}${hash === ORIGINALS ? ".warc.gz" : extensions.get(hash)}`;
-  for await (const captures of batches) {
-    const digests = await recordDigests(captures, sources, signal);
-    yield captures.map((one) => cdxjLine(one, nameOf(one), digests.get(one)));
-  }
-}
-
-/** The index in compressed parts. `parts` gets a line for each: its first key, and its position. */
-async function* indexParts(
-  batches: AsyncIterable<readonly string[]>,
-  parts: string[],
-): AsyncGenerator<Uint8Array, void> {
-  let lines: string[] = [];
-  let offset = 0;
-  const compressed = (): Uint8Array => {
-    const part = gzipSync(lines.map((line) => `${line}\n`).join(""));
-    const first = lines[0]?.split(" ", 2).join(" ");
-    const digest = `sha256:${createHash("sha256").update(part).digest("hex")}`;
-    parts.push(`${first} {"offset": ${offset}, "length": ${part.length}, "digest": "${digest}"}\n`);
-    offset += part.length;
-    lines = [];
-    return part;
-  };
-  for await (const batch of batches) {
-    for (const line of batch) if (lines.push(line) === PART_LINES) yield compressed();
-  }
-  if (lines.length > 0) yield compressed();
 }
 
 /** The pages that a player offers first: each HTML page by its first capture, with its title as far as it is indexed. */
@@ -275,7 +232,7 @@ export async function* pageLines(
       const ts = timestamp.replace(/(....)(..)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:$6Z");
       const title = titles.get(urlkey);
       const named = title === undefined ? "" : `, "title": ${asciiJson(title)}`;
-      return `{"id": "${id}", "url": ${asciiJson(url)}, "ts": "${ts}"${named}}\n`;
+      return `{"id": "${id}", "url": ${asciiJson(playerUrl(url))}, "ts": "${ts}"${named}}\n`;
     });
     yield Buffer.from(lines.join(""));
   }

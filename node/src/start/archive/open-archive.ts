@@ -438,6 +438,7 @@ export function openArchive(parts: ArchiveParts): Archive {
       fileIndex,
       exportReader,
       signer: parts.signer,
+      spoolFolder: dataFiles(dataDir).incoming,
       logger,
     }),
   };

@@ -124,6 +124,7 @@ export interface Engines extends FileEngines {
   readonly fileIndex: ArchiveServices["fileIndex"];
   readonly exportReader: ContentReader;
   readonly signer: (() => PackageSigner) | undefined;
+  readonly spoolFolder: string;
   readonly logger: Logger;
 }
 
@@ -160,6 +161,7 @@ export function createServices(scopeOf: ScopeOf, engines: Engines): ArchiveServi
     open: engines.integrity.openToCopy,
     titles: fullText.titles,
     signer: engines.signer,
+    folder: engines.spoolFolder,
   };
   const pageFiles = new PageFiles({
     ...withHistory,
