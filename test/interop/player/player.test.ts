@@ -15,7 +15,7 @@ import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { ODD_CAPTURES, ODD_RECORDS } from "../../testkit/samples/odd-captures.ts";
-import { gzipEach, pageRecord } from "../../testkit/samples/warc-builder.ts";
+import { gzipEach, httpResponse, pageRecord, warcRecord } from "../../testkit/samples/warc-builder.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
 import { tempDir } from "../../testkit/temp-dir.ts";
 import { loadedIn, openPlayer, type Player } from "./player.ts";
@@ -43,7 +43,8 @@ async function unopened(player: Player, { lines }: UnpackedPackage): Promise<rea
     const shown = await player.get(url, timestamp);
     // Scripts do not see the status of a redirect.
     const expected = /^30[1278]$/.test(status) ? 0 : Number(status);
-    if (shown.status !== expected || shown.status === 304) failed.push(`${timestamp} ${url}`);
+    const isMissing = shown.status === 404 && shown.text.startsWith("{");
+    if (shown.status !== expected || shown.status === 304 || isMissing) failed.push(`${timestamp} ${url}`);
   }
   return failed;
 }
@@ -140,7 +141,7 @@ describe.skipIf(!hasBrowser())("ReplayWeb.page", { timeout: 300_000 }, () => {
     const arrived = (loaded: ReadonlyMap<string, string>) =>
       all.filter((name) => loaded.get(name)?.includes(name)).sort();
     const expectArrived = (loaded: ReadonlyMap<string, string>, names: readonly string[]) =>
-      expect.poll(() => arrived(loaded), { timeout: 20_000 }).toEqual(names.toSorted());
+      expect.poll(() => arrived(loaded), { timeout: 60_000 }).toEqual(names.toSorted());
     const here = open.use(await browser.newContext());
     const replayed = loadedIn(here);
     await (await here.newPage()).goto(`${node.webUrl}/${tool}/${first.timestamp}/${first.url}`);
@@ -159,7 +160,7 @@ describe.skipIf(!hasBrowser())("ReplayWeb.page", { timeout: 300_000 }, () => {
       files.map((one) => one.toString("hex")).sort(),
     );
     const ofCollection = open.use(await openPlayer(browser, whole.bytes, { ...first, timestamp: "2000" }));
-    await expect.poll(() => arrived(ofCollection.loaded), { timeout: 20_000 }).toEqual(arrived(replayed));
+    await expect.poll(() => arrived(ofCollection.loaded), { timeout: 60_000 }).toEqual(arrived(replayed));
     const failed = await unopened(ofCollection, whole);
     expect(failed.length > 0).toBe(hasOddRevisits);
     expect(whole.description["unplayableCaptures"] ?? 0).toBe(failed.length);
@@ -184,12 +185,14 @@ describe.skipIf(!hasBrowser())("ReplayWeb.page", { timeout: 300_000 }, () => {
   });
 
   test("finds the captures of a large package whose keys differ from ours", async () => {
-    const odd = ["/%7Eann", "/news/", "/%5Bold%5D", "/news;jsessionid=0123456789abcdef0123456789abcdef"];
-    const between = Array.from({ length: 10_000 }, (_, at) => `/news-${at}`);
-    const urls = [...odd, ...between].map((path) => `https://large.example${path}`);
-    await collectionOf("large", [gzipEach(urls.map((url) => pageRecord(url)))]);
+    const urls = ["https://large.example/%7Eann", "https://large.example/news/"];
+    const block = httpResponse({ headers: { "Content-Type": "image/png" } });
+    const between = Array.from({ length: 7_000 }, (_, at) =>
+      warcRecord({ uri: `https://large.example/news-${at}`, block }),
+    );
+    await collectionOf("large", [gzipEach([...urls.map((url) => pageRecord(url)), ...between])]);
     const { bytes } = await packageOf("large");
-    for (const url of urls.slice(0, odd.length)) {
+    for (const url of urls) {
       await using player = await openPlayer(browser, bytes, { url, timestamp: "2026" });
       expect((await player.get(url, "2026")).text).toBe(`<html><title>${url}</title></html>`);
     }

@@ -39,6 +39,7 @@ export async function openPlayer(
   const folder = await playerProgram();
   const script = async (name: string) => served("text/javascript", await readFile(join(folder, name)));
   const files: Record<string, string | SiteHandler> = {
+    "/install": "",
     "/": `<meta charset="utf-8"><script src="/ui.js"></script>
       <replay-web-page style="height:600px" source="/a.wacz" url="${first.url}" ts="${first.timestamp}"></replay-web-page>`,
     "/ui.js": await script("ui.js"),
@@ -49,6 +50,12 @@ export async function openPlayer(
   const context = open.use(await browser.newContext());
   const loaded = loadedIn(context);
   const page = await context.newPage();
+  // The player can hang if its frame loads while its service worker is being activated.
+  await page.goto(`${site.url}/install`);
+  const worker = `navigator.serviceWorker.register("/replay/sw.js?serveIndex=1").then(({ active }) => active?.state)`;
+  await waitUntil("the service worker", async () => (await page.evaluate(worker)) === "activated", {
+    deadlineMs: 60_000,
+  });
   await page.goto(site.url);
   const replayed = () => page.frames().find((frame) => REPLAY_PREFIX.test(frame.url()));
   await waitUntil("the player to show a page", () => replayed() !== undefined, { deadlineMs: 60_000 });

@@ -87,7 +87,7 @@ const CASES: readonly (Omit<OddCapture, "url"> & { readonly url?: string; readon
   {
     name: "cached",
     inCollection: "opens",
-    records: [right("cached"), response(`${SITE}cached`, NOW, { status: 304, body: "" })],
+    records: [right("cached", "2024-05-01T09:59:58Z"), response(`${SITE}cached`, NOW, { status: 304, body: "" })],
   },
   { name: "zwei wörter", url: `${SITE}zwei%20w%C3%B6rter`, inCollection: "opens", records: [right("zwei wörter")] },
   { name: "port", inCollection: "misspelled", records: [right("port", OLD, "https://odd.example:443/port")] },

@@ -144,15 +144,19 @@ export class UnnamedResources {
 
   /** @returns `undefined` unless it belongs to the package, as far as that is known yet */
   async #kindOf(candidate: Candidate): Promise<Found["kind"] | undefined> {
-    const { capture, referer, isOrigin, document, isEmbedded, mayBeLoaded } = candidate;
+    const { capture, referer, isEmbedded, isFromInsidePage, mayBeLoaded } = candidate;
     if (referer === undefined) return mayBeLoaded && (await this.#isShared(capture)) ? "resource" : undefined;
-    // Other sites embed the same players, so the origin of a frame is not enough.
-    const isOfPackage = isOrigin
-      ? this.#search.site.has(referer) || (document !== undefined && this.#documents.has(recordKey(document)))
-      : this.#referers.has(surt(referer));
-    if (!isOfPackage) return undefined;
+    if (!this.#isOfPackage(candidate)) return undefined;
     if (isEmbedded) return "frame";
-    return classOf(capture) === "resource" || candidate.isFromInsidePage ? "resource" : undefined;
+    // A crawler may have followed a link, also to a redirect.
+    const found = classOf(capture);
+    return found === "resource" || (found === "error" && isFromInsidePage) ? "resource" : undefined;
+  }
+
+  /** Other sites embed the same players, so the origin of a frame is not enough. */
+  #isOfPackage({ referer = "", isOrigin, document }: Candidate): boolean {
+    if (!isOrigin) return this.#referers.has(surt(referer));
+    return this.#search.site.has(referer) || (document !== undefined && this.#documents.has(recordKey(document)));
   }
 
   /** Whether it is a script, a style sheet or a font from a host that the documents use. */
@@ -162,8 +166,11 @@ export class UnnamedResources {
     return SHARED_TYPE.test(type) || (SHARED_NAME.test(capture.url) && !isHtml(type));
   }
 
-  async #isInDoubt({ capture, referer, isOrigin, document, isEmbedded, mayBeLoaded }: Candidate): Promise<boolean> {
+  async #isInDoubt(candidate: Candidate): Promise<boolean> {
+    const { capture, referer, isOrigin, document, isEmbedded, mayBeLoaded } = candidate;
     if (!mayBeLoaded || classOf(capture) === "error" || OF_CRAWLER.test(capture.url)) return false;
+    // Without `Sec-Fetch-Dest`, a browser's request for a frame looks like that for a link.
+    if (candidate.isFromInsidePage && this.#isOfPackage(candidate)) return true;
     if (!isEmbedded && classOf({ ...capture, mime: await this.#typeOf(capture) }) === "page") return false;
     if (referer === undefined) return true;
     // Several tabs write into one file, so the document before it need not be the one that made the request.

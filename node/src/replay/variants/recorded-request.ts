@@ -17,8 +17,8 @@ import { fieldOf } from "../../model/captures/header-field.ts";
 
 /** Stored bytes of a request with many cookies. */
 const REQUEST_BYTES = 32 * 1024;
-/** Most heads are found in the first of these, so the others are rarely read. */
-const STEPS = [1_024, 4_096, REQUEST_BYTES];
+/** Stored bytes in which heads are searched for, until they are found. */
+const STEPS = [640, 1_536, 4_096, REQUEST_BYTES];
 /** The head of any record but a request, or both heads of a request. */
 const HEADS = /^(?:(?![\w-]+-Type:[^\r]*request)[^\r\n]+\r\n)+\r\n|\r\n\r\n.*?\r\n\r\n/is;
 /** Of an uncompressed record, a gzip member, and a Zstandard frame. */

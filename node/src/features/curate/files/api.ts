@@ -141,7 +141,7 @@ const packageRoute: Routes<OnAnyMember<FeatureNeeds>> = async (app, options) => 
         description:
           "Its files as they were received, with an index, a list of pages, and the originals of its revisits from " +
           "other collections that the caller may read. `datapackage.json` says whether it is `complete`, and lists " +
-          "what is lacking, such as files that the volume has lost. Needs a contributor if the collection has an embargo " +
+          "what is lacking, such as files that the volume has lost, and captures that ReplayWeb.page cannot open. Needs a contributor if the collection has an embargo " +
           "or exclusions, and an administrator if it has files with withdrawn pages. At most two exports at a time per trusted peer; for readers without " +
           "the token, two per network and eight in total. With `site`, `from` or `to`, it has single records instead " +
           "of whole files: the selected captures that are not hidden, and the resources and originals that they need.",
