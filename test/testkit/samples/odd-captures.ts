@@ -79,6 +79,20 @@ const CASES: readonly (Omit<OddCapture, "url"> & { readonly url?: string; readon
     ],
   },
   {
+    name: "misnamed",
+    inCollection: "counted",
+    records: [right("misnamed", OLD, "http://odd.example/misnamed"), revisit("misnamed", {}, named("misnamed"))],
+  },
+  {
+    name: "twice",
+    inCollection: "opens",
+    records: [
+      right("twice"),
+      right("twice", BETWEEN, "http://odd.example/twice"),
+      revisit("twice", {}, named("twice")),
+    ],
+  },
+  {
     name: "moved",
     status: 301,
     inCollection: "counted",
@@ -90,7 +104,7 @@ const CASES: readonly (Omit<OddCapture, "url"> & { readonly url?: string; readon
     records: [right("cached", "2024-05-01T09:59:58Z"), response(`${SITE}cached`, NOW, { status: 304, body: "" })],
   },
   { name: "zwei wörter", url: `${SITE}zwei%20w%C3%B6rter`, inCollection: "opens", records: [right("zwei wörter")] },
-  { name: "port", inCollection: "misspelled", records: [right("port", OLD, "https://odd.example:443/port")] },
+  { name: "port", inCollection: "counted", records: [right("port", OLD, "https://odd.example:443/port")] },
   {
     name: "spelled",
     url: "https://www.cdn.example/Spelled",

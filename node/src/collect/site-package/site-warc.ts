@@ -97,6 +97,8 @@ export class SiteWarc {
     const content = this.#contents.get(recordKey(capture));
     if (isFound || content === undefined || this.written.has(name) || surt(url) !== capture.urlkey) return;
     yield* this.#addReferring({ ...capture, url }, content, name);
+    const entry = this.written.get(recordKey(capture));
+    if (entry !== undefined) this.written.set(recordKey(capture), { ...entry, isRespelled: true });
   }
 
   async *#add(capture: StoredCapture): AsyncGenerator<Uint8Array, void> {

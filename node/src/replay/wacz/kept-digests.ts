@@ -20,12 +20,13 @@ export interface FileWithRecords {
   readonly batches: () => AsyncIterable<Captures>;
 }
 
-/** A row of a file's table has the offset of a record, its length, its SHA-256, its milliseconds, and whether it opens. */
+/** A row of a file's table has the offset of a record, its length, and its `RecordFacts`. */
 const NUMBER_BYTES = 6;
 const DIGEST_AT = 2 * NUMBER_BYTES;
 const TIME_AT = DIGEST_AT + 32;
 const OPENS_AT = TIME_AT + 2;
-const ROW_BYTES = OPENS_AT + 1;
+const NAMED_AT = OPENS_AT + 1;
+const ROW_BYTES = NAMED_AT + 4;
 /** Estimated memory of an empty table. */
 const TABLE_BYTES = 300;
 
@@ -112,15 +113,20 @@ async function* withDigests(table: Buffer, content: AsyncIterable<Uint8Array>): 
   if (at < table.length) writeFacts(table, at, probe.facts());
 }
 
-function writeFacts(table: Buffer, at: number, { digest, milliseconds, opens }: RecordFacts): void {
+function writeFacts(table: Buffer, at: number, { digest, milliseconds, opens, named }: RecordFacts): void {
   table.write(digest, at + DIGEST_AT, "hex");
   table.writeUInt16BE(milliseconds, at + TIME_AT);
   table[at + OPENS_AT] = Number(opens);
+  table.writeUInt32BE(named, at + NAMED_AT);
 }
 
 function factsAt(table: Buffer, at: number): RecordFacts {
-  const digest = table.toString("hex", at + DIGEST_AT, at + TIME_AT);
-  return { digest, milliseconds: table.readUInt16BE(at + TIME_AT), opens: table[at + OPENS_AT] === 1 };
+  return {
+    digest: table.toString("hex", at + DIGEST_AT, at + TIME_AT),
+    milliseconds: table.readUInt16BE(at + TIME_AT),
+    opens: table[at + OPENS_AT] === 1,
+    named: table.readUInt32BE(at + NAMED_AT),
+  };
 }
 
 function rangeAt(table: Buffer, at: number): { readonly start: number; readonly end: number } {

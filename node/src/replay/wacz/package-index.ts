@@ -17,6 +17,8 @@ export interface IndexEntry {
   readonly filename: string;
   /** `undefined` if its length is unknown, or its file was lost meanwhile. */
   readonly facts: RecordFacts | undefined;
+  /** Set if the package also has it under the address that browsers ask for. */
+  readonly isRespelled?: boolean;
 }
 
 /** Captures in one compressed part of the index, of which a player reads one at a time. */
@@ -32,7 +34,7 @@ export function playerUrl(recorded: string): string {
   return decoded(requested) === decoded(url) ? requested : url;
 }
 
-export function playerKey({ url, method, requestBody = "" }: StoredCapture): string {
+function playerKey({ url, method, requestBody = "" }: StoredCapture): string {
   const whole =
     method === undefined ? url : `${url}${url.includes("?") ? "&" : "?"}__wb_method=${method}&${requestBody}`;
   const parsed = /^https?:/.test(url) ? URL.parse(whole.replace(/(?<=^https?:\/\/)www\d*\./, "").toLowerCase()) : null;
@@ -72,7 +74,10 @@ export async function* indexParts(
   if (lines.length > 0) yield compressed();
 }
 
-function opens({ capture, filename, facts }: IndexEntry): boolean {
+/** As far as its own record tells. */
+export function opens({ capture, filename, facts, isRespelled = false }: IndexEntry): boolean {
+  const url = playerUrl(capture.url);
+  if (/^https?:/i.test(url) && URL.parse(url)?.href !== url && !isRespelled) return false;
   // In the player, the original of a request with a body has an address that no revisit names.
   const isRepeatedPost = capture.type === "revisit" && capture.method !== undefined;
   return isPlayableFile(filename) && facts?.opens !== false && !isRepeatedPost;

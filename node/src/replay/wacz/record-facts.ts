@@ -1,5 +1,6 @@
 /** Learns what the index of a package needs to know of a record, while its stored bytes pass. Pure. */
 import { createHash } from "node:crypto";
+import { crc32 } from "node:zlib";
 import { recordStart } from "../../archive/warc/index.ts";
 
 export interface RecordFacts {
@@ -9,6 +10,8 @@ export interface RecordFacts {
   readonly milliseconds: number;
   /** False if its heads keep ReplayWeb.page from showing it. */
   readonly opens: boolean;
+  /** The CRC-32 of the address that a revisit names. */
+  readonly named: number;
 }
 
 const HEAD_BYTES = 4_096;
@@ -27,13 +30,14 @@ export class RecordProbe {
   facts(): RecordFacts {
     const digest = this.#digest.digest("hex");
     const text = recordStart(this.#start)?.toString("latin1", 0, 4 * HEAD_BYTES);
-    if (text === undefined) return { digest, milliseconds: 0, opens: true };
+    if (text === undefined) return { digest, milliseconds: 0, opens: true, named: 0 };
     const [warc = "", http = ""] = text.split(/\r?\n\r?\n/, 2);
     const dateMs = Date.parse(fieldIn(warc, "warc-date"));
     return {
       digest,
       milliseconds: Math.max(0, dateMs % 1_000) || 0,
       opens: !Number.isNaN(dateMs) && opens(warc, http),
+      named: crc32(Buffer.from(fieldIn(warc, "warc-refers-to-target-uri"), "latin1")),
     };
   }
 }

@@ -47,7 +47,7 @@ const ALL = { keyFrom: "", keyTo: "\uffff", timeFrom: undefined, timeTo: undefin
 const STORED = { isPacked: false };
 const PACKED = { isPacked: true };
 const DESCRIPTION = "datapackage.json";
-/** Enough for the digests of 700,000 records. */
+/** Enough for the digests of 650,000 records. */
 const DIGEST_MEMORY_BYTES = 32 * 1024 ** 2;
 
 export function createPackageService(parts: PackageParts): Pick<PackageService, "wacz"> {
@@ -97,19 +97,28 @@ async function* packageOf(
   const scan = () => held(index.scan(collection, ALL, signal), extensions);
   const serves = (capture: StoredCapture, revisit: StoredCapture): boolean =>
     isPlayable(revisit, extensions) ? isPlayable(capture, extensions) : extensions.has(capture.hash);
-  const originals = new AddedOriginals(given, { collection, sources, serves, signal });
+  const entriesOf = async (captures: readonly StoredCapture[]): Promise<readonly IndexEntry[]> => {
+    // A record inside a compressed member has no bytes of its own.
+    const facts = await recordDigests(
+      captures.filter(({ place }) => place.skip === 0),
+      { kept, open },
+      signal,
+    );
+    const nameOf = ({ hash }: StoredCapture): string => `${hash}${extensions.get(hash)}`;
+    return captures.map((capture) => ({ capture, filename: nameOf(capture), facts: facts.get(capture) }));
+  };
+  const originals = new AddedOriginals(given, { collection, sources, serves, entriesOf, signal });
   const added = originals.file(scan());
   const first = await added.next();
   const path = `archive/${ORIGINALS}`;
   if (first.done !== true) yield* zip.entry(path, described.noted({ path }, prepend(first.value, added)), STORED);
+  described.unplayableCaptures = originals.misnamed;
   const entries = async function* (): AsyncGenerator<readonly IndexEntry[], void> {
     for await (const batch of scan()) {
       // An index line can only address a record at its offset, not one inside a compressed member.
       const captures = batch.filter(({ place }) => place.skip === 0);
       described.unindexedCaptures += batch.length - captures.length;
-      const facts = await recordDigests(captures, { kept, open }, signal);
-      const nameOf = ({ hash }: StoredCapture): string => `${hash}${extensions.get(hash)}`;
-      yield captures.map((capture) => ({ capture, filename: nameOf(capture), facts: facts.get(capture) }));
+      yield await entriesOf(captures);
     }
     yield [...originals.added.values()];
   };
