@@ -116,7 +116,7 @@ test.skipIf(tools === undefined || !hasBrowser())("a site replays alone", { time
   };
   await waitUntil("the second run to end", hasEnded, { deadlineMs: 180_000 });
 
-  await run("export-wacz", "--site", "127.0.0.2", "--from", second, "--output", join(cwd, "site.wacz"));
+  await run("export-wacz", "--site", new URL(site.url).host, "--from", second, "--output", join(cwd, "site.wacz"));
   const tool = async (name: string, ...args: string[]) =>
     (await promisify(execFile)(join(tools?.bin ?? "", name), args, { cwd })).stdout;
   expect(await tool("wacz", "validate", "-f", "site.wacz")).toContain("the passed WACZ is valid");

@@ -71,7 +71,8 @@ const picture = (name: string) =>
 
 /** A club with a frame and scripts of other hosts, and a neighbour. The text of each resource has its name. */
 async function startSites(open: AsyncDisposableStack) {
-  const computed = (name: string) => `[${JSON.stringify(cdn.url)}, ...${JSON.stringify([...`/${name}`])}].join("")`;
+  const computed = (name: string) =>
+    `[${JSON.stringify(cdn.url)}, ...${JSON.stringify(`/${name}`.split(""))}].join("")`;
   const ofCdn = (): Record<string, SiteHandler> => ({
     "/main.css": file("text/css", `@import "more.css"; h1 { background: url(bg.svg) } /* main.css */`),
     "/more.css": file("text/css", "/* more.css */"),

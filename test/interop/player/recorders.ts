@@ -64,12 +64,16 @@ export async function byPywb({ pages, folder, browser, pause }: Visits): Promise
   await pause();
   await visit([...pages, `${pages.at(-1)}the-end`]);
   // It writes in the background, in the order of the requests.
-  await waitUntil("pywb to write its last record", async () => {
-    const [path = ""] = await Array.fromAsync(glob(join(pywb.folder, "collections/recorded/archive/*")));
-    const bytes = await readFile(path);
-    await writeFile(join(folder, "both.warc.gz"), bytes);
-    return gunzipSync(bytes).includes("/the-end HTTP/");
-  }, { deadlineMs: 60_000 });
+  await waitUntil(
+    "pywb to write its last record",
+    async () => {
+      const [path = ""] = await Array.fromAsync(glob(join(pywb.folder, "collections/recorded/archive/*")));
+      const bytes = await readFile(path);
+      await writeFile(join(folder, "both.warc.gz"), bytes);
+      return gunzipSync(bytes).includes("/the-end HTTP/");
+    },
+    { deadlineMs: 60_000 },
+  );
 }
 
 const RECRAWL = "org.archive.modules.recrawl";

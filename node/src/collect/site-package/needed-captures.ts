@@ -29,20 +29,12 @@ import { loadedResources, type NamedResources, namedResources } from "./named-re
 import { nearbyCaptures } from "./nearby-captures.ts";
 import { rememberingKeys } from "./remembered-keys.ts";
 import { type Requester, requesterOf } from "./requester.ts";
-import { isWeb, type SiteScope } from "./site-scope.ts";
+import { isWeb, type Search } from "./site-scope.ts";
 import { UnnamedResources } from "./unnamed-resources.ts";
 
 export interface SiteParts extends Omit<PackageParts, "stored" | "open" | "titles"> {
   readonly replay: Pick<CaptureServices, "cdx" | "captures">;
   readonly siteList: Pick<SiteListService, "recorded">;
-}
-
-export interface Search {
-  readonly scope: AccessScope;
-  readonly site: SiteScope;
-  /** Collections that may have the originals of revisits. */
-  readonly readable: readonly string[];
-  readonly signal: AbortSignal;
 }
 
 interface Content extends NamedResources {

@@ -15,9 +15,9 @@ import { recordKey } from "../../replay/originals.ts";
 import { Description, SOFTWARE } from "../../replay/wacz/wacz-description.ts";
 import { packageEnd, pageLines } from "../../replay/wacz/wacz-export.ts";
 import { ZipWriter } from "../../replay/wacz/zip-writer.ts";
-import { NeededCaptures, type Search, type SiteParts } from "./needed-captures.ts";
+import { NeededCaptures, type SiteParts } from "./needed-captures.ts";
 import { RecentReads } from "./recent-reads.ts";
-import { siteScope } from "./site-scope.ts";
+import { type Search, siteScope } from "./site-scope.ts";
 import { SITE_FILE, SiteWarc } from "./site-warc.ts";
 
 /** Half of the records that a file may have, which leaves room for resources and originals. */

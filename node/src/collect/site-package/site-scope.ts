@@ -1,5 +1,6 @@
 /** Decides which addresses belong to the site of a package. Pure. */
 import { surt } from "../../archive/captures/surt.ts";
+import type { AccessScope } from "../../archive/catalog/access.ts";
 import { type KeyRange, keysBeginning } from "../../archive/catalog/key-ranges.ts";
 import {
   addressOfSite,
@@ -13,6 +14,14 @@ export interface SiteScope {
   /** The parts of the index that have all its captures, and few others. */
   readonly ranges: readonly KeyRange[];
   readonly has: (url: string) => boolean;
+}
+
+export interface Search {
+  readonly scope: AccessScope;
+  readonly site: SiteScope;
+  /** Collections that may have the originals of revisits. */
+  readonly readable: readonly string[];
+  readonly signal: AbortSignal;
 }
 
 export const isWeb = (url: string): boolean => /^(?:https?|ftp):\/\//i.test(url);

@@ -21,7 +21,8 @@ import {
 import { requestRecord } from "../../replay/variants/recorded-request.ts";
 import { type IndexEntry, playerUrl } from "../../replay/wacz/package-index.ts";
 import { RecordProbe } from "../../replay/wacz/record-facts.ts";
-import type { NeededCaptures, Search } from "./needed-captures.ts";
+import type { NeededCaptures } from "./needed-captures.ts";
+import type { Search } from "./site-scope.ts";
 import {
   anonymous,
   type Heads,

@@ -9,9 +9,8 @@ import { isVisible } from "../../archive/catalog/access.ts";
 import type { StoredCapture } from "../../archive/catalog/stored-capture.ts";
 import { recordKey } from "../../replay/originals.ts";
 import type { NearbyCapture } from "./nearby-captures.ts";
-import type { Search } from "./needed-captures.ts";
 import { type Requester, requesterOf } from "./requester.ts";
-import { isWeb } from "./site-scope.ts";
+import { isWeb, type Search } from "./site-scope.ts";
 
 interface Sources {
   readonly near: (hash: string, documents: readonly StoredCapture[]) => Promise<readonly NearbyCapture[]>;
