@@ -10,6 +10,8 @@ import { endingWith, type FileSource, type HeaderField, readRecordAt } from "../
 type OpenFile = (hash: string) => Promise<FileSource>;
 
 const END_MARK = Buffer.from("\r\n\r\n");
+/** A stream for such a block would take longer than its compression. */
+const SHORT_BYTES = 32 * 1024;
 
 /** `undefined` if a record or its file is damaged or missing. Other failures, such as an unreachable bucket, are thrown. */
 export function unlessDamaged<T>(reading: Promise<T>): Promise<T | undefined> {
@@ -56,8 +58,9 @@ export interface WrittenRecord {
   readonly offset: number;
 }
 
-export function packedRecord(record: WrittenRecord): AsyncIterable<Buffer> {
-  return pipeline(Readable.from(bytesOf(record)), createGzip(), () => {});
+export async function* packedRecord(record: WrittenRecord): AsyncGenerator<Buffer, void> {
+  if (record.block.length <= SHORT_BYTES) yield gzipSync(Buffer.concat(await Array.fromAsync(bytesOf(record))));
+  else yield* pipeline(Readable.from(bytesOf(record)), createGzip(), () => {});
 }
 
 async function* bytesOf({ version, fields, block, offset }: WrittenRecord): AsyncGenerator<Uint8Array, void> {
