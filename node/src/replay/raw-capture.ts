@@ -52,6 +52,10 @@ const NOT_MODIFIED = 304;
 /** The digest of zero bytes. It does not identify the content that a revisit refers to. */
 export const EMPTY_DIGEST = "sha1:3I42H3S6NNFQ2MSVX7XZKYAYSCX5QBYJ";
 
+/** As measured. A stream has its look-ahead, and the window of zstd. */
+const bufferBytesOf = ({ block }: ArchiveRecord): number =>
+  block.bytes?.length ?? (block.chunksFrom ? 256 * 1024 : 5 * 1024 ** 2);
+
 /** Each costs a read. */
 const MAX_ORIGINALS = 5;
 
@@ -106,6 +110,7 @@ async function readCapture(
     contentId: original === undefined ? id : `${id} ${original.id}`,
     fileVersion: original === undefined ? file.version : original.fileVersion,
     length: held.length,
+    bufferBytes: bufferBytesOf(source),
     lacksLastChunk: held.lacksLastChunk,
     body: passedThrough(held.body, (chunks) => closing(chunks, open)),
     [Symbol.asyncDispose]: () => open.disposeAsync(),

@@ -18,7 +18,7 @@ const BUFFER_BYTES = 300;
 const HEAD_BYTES = 600;
 const FIELD_BYTES = 150;
 
-type Head = Pick<RawCapture, "status" | "headers" | "length" | "contentId" | "fileVersion">;
+type Head = Pick<RawCapture, "status" | "headers" | "length" | "bufferBytes" | "contentId" | "fileVersion">;
 type Fields = RawCapture["headers"];
 type Body = Pick<RawCapture, "body" | "lacksLastChunk"> & AsyncDisposable;
 
@@ -46,10 +46,10 @@ export class RecentRecords {
     const known = this.#heads.get(key);
     if (known !== undefined) return { ...known, url, timestamp, ...this.#unreadBody(key, known, source, read) };
     const opened = await read();
-    const { status, headers, length, contentId, fileVersion, body } = opened;
+    const { status, headers, length, bufferBytes, contentId, fileVersion, body } = opened;
     // Its body could not be read from a position.
     if (body.from !== undefined) return opened;
-    this.#heads.set(key, { status, headers, length, contentId, fileVersion }, bytesOf(headers));
+    this.#heads.set(key, { status, headers, length, bufferBytes, contentId, fileVersion }, bytesOf(headers));
     return opened;
   }
 

@@ -17,7 +17,7 @@ export async function erasure(): Promise<string> {
     (await runCommandInProcess(...words, "--json", "--data", node.dataDir)).stdout;
   const before = [await readBytes(node.pid), await processorMs(node.pid)] as const;
   const { id } = JSON.parse(
-    await command("erase-page", `${SITE}ann`, "--collection", "default", "--reason", "bench", "--yes"),
+    await command("erase-page", `${SITE}ann`, "--collection", "default", "--reason", "bench"),
   ) as { id: string };
   const isComplete = async () => (await command("erasure", "show", "default", id)).includes('"complete"');
   await waitUntil("the erasure", isComplete, { deadlineMs: 600_000, everyMs: 1_000 });

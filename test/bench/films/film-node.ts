@@ -17,7 +17,10 @@ export function filmOf(mib: number): Buffer {
 }
 
 export const recordOf = (name: string, body: Uint8Array | string, type = "video/mp4"): Buffer =>
-  warcRecord({ uri: SITE + name, block: httpResponse({ body, headers: { "Content-Type": type } }) });
+  warcRecord({
+    uri: SITE + name,
+    block: httpResponse({ body, headers: { "Content-Type": type, "Content-Length": String(body.length) } }),
+  });
 
 export const pathOf = (name: string): string => `/default/2024mp_/${SITE}${name}`;
 

@@ -32,6 +32,8 @@ export interface RawCapture extends Substitution, AsyncDisposable {
   readonly source?: string;
   /** Bytes of the body that stay in memory until it is sent; absent: the body is streamed. */
   readonly bytesInMemory?: number;
+  /** The memory that a local body takes while it is streamed. */
+  readonly bufferBytes?: number | undefined;
   /** Set if the archive has compressed the body for this response. */
   readonly compressed?: { readonly originalLength: number | undefined };
   /** Set if it was recorded for another counter or callback than the requested one. */

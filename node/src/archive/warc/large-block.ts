@@ -131,7 +131,7 @@ class MemberReader {
   readonly #record: LargeRecord;
   readonly #pako: typeof import("pako");
   readonly #decoder: ZStream;
-  readonly #input = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+  readonly #input = Buffer.allocUnsafeSlow(CHUNK_BYTES / 2);
   #readUpTo: number;
   #crc: number;
   hasEnded = false;

@@ -127,7 +127,7 @@ export async function readRecordAt(
     const block = blockIfLarge({ source, storage, points }, place, head);
     if (block !== undefined) {
       await stream.close();
-      return { record: recordOf(head, found, block), [Symbol.asyncDispose]: async () => {} };
+      return { record: recordOf(head, found, block), [Symbol.asyncDispose]: closeNothing };
     }
     const steps = isMeasured
       ? openBlock(stream, head, found, { bytes: place.length - head.length })
@@ -148,6 +148,9 @@ export async function readRecordAt(
     throw error;
   }
 }
+
+/** A closure would keep the buffers of the stream. */
+const closeNothing = async (): Promise<void> => {};
 
 /** Makes the streamed block of a record fail at its end when the checksum of its member is wrong. */
 function withChecksumCheck(record: ArchiveRecord, stream: DecodedStream): ArchiveRecord {

@@ -11,7 +11,7 @@ function setUp() {
     waiting.add(response, bytes);
     return response;
   };
-  return { closed, add, fill: () => Array.from({ length: 1_536 }, () => add(0)) };
+  return { closed, add, fill: () => Array.from({ length: 1_280 }, () => add(0)) };
 }
 
 test("the response that has stalled longest makes room, and one that is read stays", () => {

@@ -1,6 +1,6 @@
 /**
  * Limits the memory of the responses that untrusted callers have not read yet. When it runs out, the one that has stalled longest
- * is closed; a player then asks for the rest with a range. Each counts at least `MIN_BYTES`, which leaves a quarter of a port's
+ * is closed; a player then asks for the rest with a range. Each counts at least `MIN_BYTES`, which leaves a third of a port's
  * connections to staff, peers and short responses.
  */
 
@@ -10,7 +10,7 @@ export interface WaitingResponse {
 }
 
 const MIN_BYTES = 256 * 1024;
-const MAX_BYTES = 1_536 * MIN_BYTES;
+const MAX_BYTES = 1_280 * MIN_BYTES;
 
 export class WaitingResponses {
   /** With their bytes. The one that has stalled longest comes first. */

@@ -29,6 +29,7 @@ test.each([
   ["a clock", "<p>Made at 14:05:09 in 0.031 s", "<p>Made at 9:05:10 in 12 ms", false],
   ["a token", '<script>t = "9f86d081884c7d659a2f"</script>', '<script>t = "60303ae22b998861bce3"</script>', false],
   ["ages", table("Ann,40 seconds"), table("Ann,2 minutes ago"), false],
+  ["its own order as a file", '<a href="t.csv?by=x&sort=a">CSV</a>', '<a href="t.csv?by=x&sort=b">CSV</a>', false],
   ["a clock in a row", table("Now,14:05:09"), table("Now,14:05:10"), false],
   [
     "a token in base64",

@@ -5,6 +5,7 @@
 
 import { crc32 } from "node:zlib";
 import type { LinkObserver, PageLinks } from "../links/links.ts";
+import { isOwnAddress } from "./address-forms.ts";
 import { RANDOM } from "./page-identity.ts";
 
 /** What is known of a document. One without passages counts as new, unless it is an exact copy. */
@@ -68,10 +69,13 @@ export class PassageReader implements LinkObserver {
   #rows = 0;
   #isStyle = false;
   readonly #query: string;
+  /** Of a page that is no item itself. */
+  readonly #parameters: ReadonlySet<string>;
 
-  /** @param url - of the page, whose scripts may repeat its query */
+  /** @param url - of the page, whose scripts and links to files may repeat its query */
   constructor(url?: string) {
     this.#query = url === undefined ? "" : new URL(url).search;
+    this.#parameters = new Set(url === undefined || isOwnAddress(url) ? [] : this.#query.split(/[?&]/));
   }
 
   open(element: string, { src, d, points, readonly, value }: Readonly<Record<string, string | undefined>> = {}): void {
@@ -95,7 +99,15 @@ export class PassageReader implements LinkObserver {
   result({ embedded, pages }: PageLinks = { embedded: [], pages: [] }): readonly number[] | undefined {
     this.#end();
     for (const url of embedded) this.#add(url.replace(AGAINST_CACHES, ""));
-    for (const url of pages) if (FILE.test(url.split("?", 1).join())) this.#add(url);
+    for (const url of pages) {
+      if (!FILE.test(url.split("?", 1).join())) continue;
+      this.#add(
+        url
+          .split(/[?&]/)
+          .filter((part) => !this.#parameters.has(part))
+          .join(),
+      );
+    }
     const { size } = this.#passages;
     return size === 0 || size > MAX_PASSAGES ? undefined : [...this.#passages];
   }

@@ -35,7 +35,6 @@ import {
 } from "../../../replay/lookup/find-requested-capture.ts";
 import { takeSlot } from "../../../web/limits/caller-slots.ts";
 import type { UntrustedLimits } from "../../../web/limits/untrusted-slots.ts";
-import type { WaitingResponses } from "../../../web/limits/waiting-responses.ts";
 import { keepLocation, originOf } from "../../../web/links.ts";
 import type { Logins } from "../../../web/login/logins.ts";
 import { appearanceOf } from "../../../web/requests/appearance.ts";
@@ -87,8 +86,6 @@ const SHORT_BYTES = 1024 ** 2;
 const BYTES_PER_SLOT = 16 * 1024 ** 2;
 /** The buffers of a socket take a response of this length. */
 const SENT_AT_ONCE_BYTES = 64 * 1024;
-/** The memory of a body that cannot be read from a position. */
-const STREAM_BYTES = 2 * 1024 ** 2;
 /** The redirect that keeps method and body. */
 const SAME_REQUEST = 307;
 const STAMP = /^(\d{1,14})([a-z]{2,3})_$/;
@@ -514,7 +511,9 @@ export async function takeCaptureSlots(
   const { heldBy, bytesInMemory = 0 } = capture;
   const isLong = bytesInMemory > SHORT_BYTES;
   if (!isLong && (heldBy === undefined || capture.bytesInMemory !== undefined)) {
-    if (!isKnownOrMember(callerOf(request))) countWaiting(reply, capture, untrusted.waiting);
+    const heldBytes = capture.bytesInMemory ?? capture.bufferBytes ?? 0;
+    const isCounted = heldBytes > SENT_AT_ONCE_BYTES && !isKnownOrMember(callerOf(request)) && !reply.raw.destroyed;
+    if (isCounted) untrusted.waiting.add(reply.raw, heldBytes);
     return;
   }
   const slots = { untrusted: isLong ? untrusted.longPages : untrusted.peerCaptures };
@@ -525,14 +524,6 @@ export async function takeCaptureSlots(
     await capture[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-function countWaiting(
-  { raw }: FastifyReply,
-  { body, bytesInMemory, length = bytesInMemory ?? STREAM_BYTES }: RawCapture,
-  waiting: WaitingResponses,
-): void {
-  if (length > SENT_AT_ONCE_BYTES && !raw.destroyed) waiting.add(raw, body.from ? 0 : Math.min(length, STREAM_BYTES));
 }
 
 /** Sets any status that can be sent. Fastify itself accepts only standard ones. */

@@ -16,11 +16,11 @@ import {
 import { endedFailure, siteFailure } from "./site-failure.ts";
 
 /**
- * A response gets one window per round trip, and may hold that much in memory. So only a few connections at a time have the wide one,
- * while they carry a download.
+ * A response gets one window per round trip, and may hold that much in memory. A window applies to all responses of a connection. So
+ * only a few connections have the wide one, while they carry a download and little else.
  */
-const WINDOW_BYTES = { stream: 256 * 1024, wide: 4 * 1024 ** 2, connection: 16 * 1024 ** 2 };
-const MAX_WIDE = 4;
+const WINDOW_BYTES = { stream: 256 * 1024, wide: 16 * 1024 ** 2, connection: 16 * 1024 ** 2 };
+const MAX_WIDE = { connections: 2, responses: 2 };
 const wide = new Set<ClientHttp2Session>();
 const MAX_FIELDS = 2_000;
 const HTTP1_ONLY = /^(?:host|connection|keep-alive|proxy-connection|transfer-encoding|upgrade|te|http2-settings)$/;
@@ -87,21 +87,27 @@ export class Http2Connection implements Connection {
     );
     if (body !== undefined) stream.end(body);
     this.#running += 1;
+    if (this.#running > MAX_WIDE.responses) this.#narrow();
     clearTimeout(this.#idleTimer);
     stream.once("close", () => {
       this.#running -= 1;
       if (this.#running > 0) return;
       this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
-      if (wide.delete(this.#session) && this.isReady)
-        this.#session.settings({ initialWindowSize: WINDOW_BYTES.stream });
+      this.#narrow();
     });
     return stream;
   }
 
   #widen(): void {
-    if (wide.has(this.#session) || wide.size >= MAX_WIDE || !this.isReady || this.#running === 0) return;
+    const hasRoom = wide.size < MAX_WIDE.connections && this.#running > 0 && this.#running <= MAX_WIDE.responses;
+    // A server that does not confirm settings would otherwise get more than Node allows.
+    if (!hasRoom || wide.has(this.#session) || !this.isReady || this.#session.pendingSettingsAck) return;
     wide.add(this.#session);
     this.#session.settings({ initialWindowSize: WINDOW_BYTES.wide });
+  }
+
+  #narrow(): void {
+    if (wide.delete(this.#session) && this.isReady) this.#session.settings({ initialWindowSize: WINDOW_BYTES.stream });
   }
 
   /** The HTTP/2 library refuses some responses that browsers accept, so HTTP/1.1 gets a chance too. */

@@ -218,6 +218,29 @@ describe("over TLS", () => {
     expect(sessions).toBe(1);
   });
 
+  test("a download has a wide window, until its connection carries more", async () => {
+    const server = createSecureServer(pair);
+    const windows: Record<string, unknown> = {};
+    server.on("stream", (stream: ServerHttp2Stream, { ":path": path = "" }) => {
+      stream.on("error", () => undefined).respond();
+      stream.session?.ping(() => {
+        windows[path] = stream.session?.remoteSettings.initialWindowSize;
+        if (path === "/film") stream.write(Buffer.alloc(2e6));
+        else if (path === "/open") stream.write("fern");
+        else stream.end();
+      });
+    });
+    const [url, client] = [await listen(server, "https"), newClient()];
+    const open = (path: string) =>
+      client.send({ method: "GET", url: url + path, headers: {} }, AbortSignal.timeout(60_000));
+    const { body } = await open("film");
+    for (let size = 0; size < 2e6;) size += ((await body.next()).value as Buffer).length;
+    await get(`${url}second`, client);
+    await open("open");
+    await get(`${url}third`, client);
+    expect(windows).toMatchObject({ "/film": 256 * 1024, "/second": 16 * 1024 ** 2, "/third": 256 * 1024 });
+  });
+
   test("a site at which HTTP/2 fails is asked with HTTP/1.1", async () => {
     const server = createSecureServer({ ...pair, allowHTTP1: true }, (request, response) => {
       if (request.httpVersionMajor === 1) response.end("fern");
