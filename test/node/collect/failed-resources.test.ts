@@ -4,6 +4,7 @@
  * @module-tag system
  */
 import { expect, test } from "vitest";
+import { logIn } from "../../testkit/clients/logged-in.ts";
 import { runNodeCommand } from "../../testkit/clients/node-command.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { type SiteHandler, startWebsite } from "../../testkit/servers/website.ts";
@@ -35,9 +36,12 @@ test("three failed pictures count as three, and as none after a successful retry
   expect.soft(stdout + stderr).toContain("2 × picture, style or other resource with an error status");
   expect.soft(stdout + stderr).toContain(`${site.url}/1.png`);
   await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 4 }] });
+  const { crawls } = (await get("crawls")) as { readonly crawls: readonly { readonly id: string }[] };
+  const { text } = await (await logIn(node)).get(`/crawl.csv?id=${crawls[0]?.id}`);
+  const marked = text.split("\n").filter((line) => /"(?:failed|resource-error)"/.test(line));
+  expect(marked.map((line) => /\w+\.(?:png|ico)/.exec(line)?.[0])).toEqual(["1.png", "2.png", "3.png"]);
 
   isRepaired = true;
-  const { crawls } = (await get("crawls")) as { readonly crawls: readonly { readonly id: string }[] };
   await runNodeCommand("crawl", "retry", crawls[0]?.id ?? "", "--data", node.dataDir);
   // The site has no icon.
   await expect.poll(checks, WAIT).toMatchObject({ checks: [{ missing: 1 }] });

@@ -81,4 +81,13 @@ test("a run of an unchanged page lists the picture that has gone, and so does a 
   await runsAfter(`site crawl ${site}`);
   status = 404;
   expect((await runsAfter(`site crawl ${site}`)).map(hasPicture)).toEqual([true, false, true]);
+
+  const state = (...more: string[]) => runCommandInProcess("site", "state", site, ...more, "--data", node.dataDir);
+  const url = new URL("/moss.png", site).href;
+  expect((await state()).stdout).toContain(`not captured: 0 failed, 1 missing\nstatus 404: ${url}\n`);
+  expect(JSON.parse((await state("--json")).stdout)).toMatchObject({
+    lastRun: { failedResources: 0, missingResources: 1 },
+    failedAddresses: [{ url, status: 404 }],
+  });
+  expect((await runsAfter(`site state ${site}`))[0]).toContain("(0 failed, 1 missing)");
 });

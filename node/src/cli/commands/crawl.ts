@@ -157,7 +157,7 @@ export const COMMANDS: Commands = {
       return show(status, reportOf(status));
     },
   }),
-  "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run."),
+  "crawl retry": onCrawl("crawl-retry", "Fetches the URLs again that failed in the last run, in the background."),
   "crawl omissions": archiveCommand({
     description:
       "Lists for each page of a crawl what was cut short, held back or cannot be recorded, and the traps. Needs a running node.",

@@ -5,6 +5,7 @@ import { shellWord } from "../../platform/shell-word.ts";
 import { archiveCommand } from "../archive-command.ts";
 import type { Commands } from "../declaration.ts";
 import { oneOf } from "../option-values.ts";
+import { printable } from "../printable.ts";
 
 type SiteOperation = `site-${"use-browser" | "follow" | "stop" | "accept"}`;
 
@@ -37,11 +38,15 @@ export const SITE_CARE_COMMANDS: Commands = {
         ({ form, fetched, skipped }) =>
           `${fetched} × page with nothing new, noindex or a login form fetched: ${form} (${skipped} links not followed)`,
       );
+      const { failedResources: failed = 0, missingResources: missing = 0 } = status.lastRun ?? {};
+      const lacks =
+        failed + missing > 0 && `pictures, styles or scripts not captured: ${failed} failed, ${missing} missing`;
+      const errors = (status.failedAddresses ?? []).map((one) => `status ${one.status}: ${printable(one.url)}`);
       const chosen = `${shellWord(address)}${collection === "default" ? "" : ` --collection ${collection}`}`;
       const step = traps.length > 0 && `to fetch the skipped links: archive-node site crawl ${chosen} --with-traps`;
       return show(
         status,
-        [needsPerson ? `${state}, needs a person` : state, evidence, ...traps, step, ...lines]
+        [needsPerson ? `${state}, needs a person` : state, evidence, lacks, ...errors, ...traps, step, ...lines]
           .filter(Boolean)
           .join("\n"),
       );

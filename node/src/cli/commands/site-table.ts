@@ -25,11 +25,14 @@ const dayOf = (ms: number | undefined): string => (ms === undefined ? "-" : new 
 const trialText = ({ trial }: OperationResult<"site-table">["sites"][number]): string =>
   (trial?.stage === "ready" ? trial.state : undefined) ?? trial?.stage ?? "-";
 
+const placeText = ({ sheet, line }: { readonly sheet?: string | undefined; readonly line: number }): string =>
+  `line ${line}${sheet ? ` of ${sheet}` : ""}`;
+
 function reportText(report: OperationResult<"site-import">, isDryRun: boolean): string {
   const rows = report.rows
     .filter(({ result }) => isDryRun || result === "invalid")
-    .flatMap(({ sheet, line, address, result, problem, isOnTrial, changes }) => [
-      `line ${line}${sheet ? ` of ${sheet}` : ""}: ${address}: ${problem ?? result}${isOnTrial ? " on trial" : ""}`,
+    .flatMap(({ address, result, problem, isOnTrial, changes, ...place }) => [
+      `${placeText(place)}: ${address}: ${problem ?? result}${isOnTrial ? " on trial" : ""}`,
       ...changes.map(
         ({ field, from, to }) => `  ${field}: ${from && `${JSON.stringify(from)} -> `}${JSON.stringify(to)}`,
       ),
@@ -42,6 +45,7 @@ function reportText(report: OperationResult<"site-import">, isDryRun: boolean): 
     ...report.ignoredSheets.map((name) => `ignored sheet: ${name}`),
     `${report.added} added, ${report.changed} changed, ${report.unchanged} unchanged, ${report.invalid} invalid`,
     ...(report.repeated ? [`skipped, because they only repeat another row: ${report.repeated}`] : []),
+    ...(report.repeatedRows ?? []).map((place) => `  ${placeText(place)}`),
     ...(report.markedPrivate ? [`on trial, because the list marks them as private: ${report.markedPrivate}`] : []),
     ...(isDryRun ? ["This was a dry run: nothing was changed."] : []),
   ];

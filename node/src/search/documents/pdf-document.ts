@@ -12,8 +12,12 @@ const CLOSING = /[’”“»«›‹.,;:!?]{1,4}$/;
 const SCHEME = /^https?:\/\//i;
 /** Without `mailto:`, it would pass for a relative address. */
 const MAIL = /^[^/?#@]+@[^/]+$/;
+/** Endings that are no top-level domains, as in `paper@v2.pdf`. */
+const FILE = /^[^?#]*\.(?:pdf|x?html?|php|docx?|xlsx?|pptx?|od[pst]|rtf|txt|csv|xml|png|jpe?g|gif|svg)(?:$|[?#])/i;
 /** Of a file on the author's computer. */
 const ABSOLUTE_PATH = /^[/\\]/;
+/** So much of the next line shows whether a printed address goes on there. */
+const WRAPPED_CHARS = 20;
 /** Far longer than any book. */
 export const MAX_PAGES = 10_000;
 /** The library keeps what it has read, pictures too, until the document is closed. */
@@ -107,7 +111,10 @@ export class PdfDocument {
       const address = pdfium.string(urlOf, at).replace(CLOSING, "");
       const start = address.replace(SCHEME, "");
       // The text of a link may go on in the next line.
-      if (!linked.values().some((whole) => whole.startsWith(start))) add(address);
+      const shown = this.#printedAt(text, printed, at, address.length + 2 * WRAPPED_CHARS).replace(SCHEME, "");
+      const isShown = (whole: string) => shown.startsWith(whole.slice(0, start.length + WRAPPED_CHARS));
+      if (!linked.has(start) && !linked.values().some((whole) => whole.startsWith(start) && isShown(whole)))
+        add(address);
     }
     api.FPDFLink_CloseWebLinks(printed);
     api.FPDFText_ClosePage(text);
@@ -165,10 +172,23 @@ export class PdfDocument {
     }
   }
 
+  /** The text from the start of a printed address on, without line breaks. */
+  #printedAt(text: number, printed: number, at: number, length: number): string {
+    const [api, { pdfium }] = [this.#api, this];
+    api.FPDFLink_GetTextRange(printed, at, pdfium.out, pdfium.out + 4);
+    const first = pdfium.bytes.readInt32LE(pdfium.out);
+    const chars = Array.from({ length }, (_, step) =>
+      api.FPDFText_IsHyphen(text, first + step) === 1
+        ? "-"
+        : String.fromCharCode(api.FPDFText_GetUnicode(text, first + step)),
+    );
+    return chars.join("").replace(/ ?[\r\n]+ ?/g, "");
+  }
+
   #addressOf(action: number): string {
     const uri = this.pdfium.byteString(this.#api.FPDFAction_GetURIPath, this.#handle, action);
     const path = this.pdfium.byteString(this.#api.FPDFAction_GetFilePath, action);
-    return MAIL.test(uri) || ABSOLUTE_PATH.test(path) ? "" : uri || path;
+    return (MAIL.test(uri) && !FILE.test(uri)) || ABSOLUTE_PATH.test(path) ? "" : uri || path;
   }
 
   #entry(annotation: number, key: string): string {

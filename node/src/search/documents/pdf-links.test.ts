@@ -26,6 +26,23 @@ test.each<[string, Partial<PdfSpec>, readonly string[]]>([
     },
     ["https://a.example/long_name.html"],
   ],
+  [
+    "a folder beside a link into it",
+    {
+      pages: [["All are in https://a.example/papers/", "and one is https://a.example/papers/a.pdf"]],
+      links: ["/S /URI /URI (https://a.example/papers/a.pdf)"],
+    },
+    ["https://a.example/papers/a.pdf", "https://a.example/papers/"],
+  ],
+  [
+    "a link whose text wraps after a hyphen and a full stop",
+    {
+      pages: [["See https://a.example/long-", "name.", "html"]],
+      links: ["/S /URI /URI (https://a.example/long-name.html)"],
+    },
+    ["https://a.example/long-name.html"],
+  ],
+  ["a file with an @", { links: ["/S /URI /URI (paper@v2.pdf#page=2)"] }, ["paper@v2.pdf#page=2"]],
   ["a path on the host", { links: ["/S /URI /URI (/@ann/1.pdf)"] }, ["/@ann/1.pdf"]],
   ["a mail", { links: ["/S /URI /URI (info@x.example)"] }, []],
   ["a file of its author", { links: ["/S /Launch /F (/C/Users/ann/Desktop/draft.docx)"] }, []],

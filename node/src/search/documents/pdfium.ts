@@ -30,7 +30,7 @@ type FunctionName =
   | `FPDFAnnot_Get${"Subtype" | "StringValue" | "FileAttachment" | "FormFieldValue" | "OptionCount" | "OptionLabel"}`
   | `FPDFBookmark_Get${"FirstChild" | "NextSibling" | "Title" | "Action"}`
   | `FPDFAction_Get${"URIPath" | "FilePath"}`
-  | `FPDFLink_${"Enumerate" | "GetAction" | "LoadWebLinks" | "CountWebLinks" | "GetURL" | "CloseWebLinks"}`
+  | `FPDFLink_${"Enumerate" | "GetAction" | "LoadWebLinks" | "CountWebLinks" | "GetURL" | "GetTextRange" | "CloseWebLinks"}`
   | `FPDFDoc_GetAttachment${"" | "Count"}`
   | `FPDFDOC_${"Init" | "Exit"}FormFillEnvironment`
   | "FPDFAnnot_IsOptionSelected"

@@ -10,6 +10,8 @@ export interface Formats {
   /** @param share - 0 to 1 */
   readonly percent: (share: number) => string;
   readonly size: (bytes: number) => string;
+  /** `1 minute, 10 seconds`. */
+  readonly duration: (seconds: number) => string;
   /** `a, b and c`. */
   readonly list: (items: readonly string[]) => string;
   /** @param code - ISO 639 */
@@ -37,6 +39,7 @@ function formatsOf(language: Language): Formats {
   const numbers = lazy(() => new Intl.NumberFormat(locale));
   const tenths = lazy(() => new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 }));
   const percents = lazy(() => new Intl.NumberFormat(locale, { style: "percent" }));
+  const durations = lazy(() => new Intl.DurationFormat(locale, { style: "long" }));
   const plurals = lazy(() => new Intl.PluralRules(locale));
   const lists = lazy(() => new Intl.ListFormat(locale));
   const languages = lazy(() => new Intl.DisplayNames(tagOf(language), { type: "language" }));
@@ -57,6 +60,12 @@ function formatsOf(language: Language): Formats {
       const value = bytes / 1000 ** step;
       return `${value < 10 && step > 0 ? tenths().format(value) : numbers().format(Math.round(value))} ${word(UNITS[step])}`;
     },
+    duration: (all) =>
+      durations().format({
+        hours: Math.floor(all / 3_600),
+        minutes: Math.floor(all / 60) % 60,
+        seconds: Math.floor(all % 60),
+      }),
     list: (items) => lists().format(items),
     language: (code) => languages().of(code),
     month: (month) => months().format(Date.UTC(2000, month - 1)),

@@ -9,6 +9,7 @@ import { readRunDefinition } from "../run/run-definition.ts";
 import { LISTABLE_VERSION } from "./frontier-schema.ts";
 import { omissionCauses } from "./omission-causes.ts";
 import { hasPageOmissions, INCOMPLETE_IDS, omissionsOfPage } from "./page-omissions.ts";
+import { IS_RESOURCE_ERROR } from "./site-findings.ts";
 import { unrecordedIn } from "./unrecorded-urls.ts";
 
 /**
@@ -45,6 +46,8 @@ export interface CrawledUrl {
   /** When it was fetched, RFC 3339. */
   readonly date: string | undefined;
   readonly problem: ProblemKind | undefined;
+  /** A resource that counts as failed because of its status. */
+  readonly isResourceError?: true;
   readonly detail: string | undefined;
   readonly omissions: readonly ReportedOmission[];
 }
@@ -122,7 +125,7 @@ function rowsOf(database: DatabaseSync, { list, site, after, limit }: UrlQuery) 
     .flat()
     .map((one) => `SELECT id FROM (SELECT id FROM urls WHERE ${ofSite}${one} AND ${range} ${first})`);
   return database
-    .prepare(`SELECT * FROM urls WHERE id IN (${ids.join(" UNION ALL ")}) ${first}`)
+    .prepare(`SELECT *, ${IS_RESOURCE_ERROR} AS is_error FROM urls WHERE id IN (${ids.join(" UNION ALL ")}) ${first}`)
     .all({ ...(site !== undefined && { site }), after: after ?? (isNewestFirst ? Number.MAX_SAFE_INTEGER : 0), limit });
 }
 
@@ -158,6 +161,7 @@ function urlOf(
     bytes: optional<number>("bytes"),
     date: optional<string>("date"),
     problem: optional<ProblemKind>("problem"),
+    ...(row["is_error"] === 1 && { isResourceError: true }),
     detail: typeof detail === "string" ? unrecorded(detail) : undefined,
   };
 }

@@ -44,7 +44,7 @@ const SKETCHES = "CREATE TABLE IF NOT EXISTS sketches (run INTEGER PRIMARY KEY, 
  * it.
  */
 const IS_RESOURCE = "level > 0 AND sent IS NULL AND origin IS NOT 'unused' AND key NOT LIKE '%/favicon.ico'";
-const IS_RESOURCE_ERROR = `${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
+export const IS_RESOURCE_ERROR = `${IS_RESOURCE} AND status >= 400 AND problem IS NULL`;
 const MAX_ERROR_HOSTS = 10;
 const IS_FAILED = "(state = 'failed' OR coalesce(status, 0) >= 500 OR status IS 429)";
 

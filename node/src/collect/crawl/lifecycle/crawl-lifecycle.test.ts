@@ -222,6 +222,7 @@ test("the last twenty runs are remembered, and a report from before a retry does
   }
   expect((await crawls.runs(id)).map(({ round }) => round)).toEqual(Array.from({ length: 20 }, (_, at) => 22 - at));
   await crawls.change(id, { action: "retry" }, "ada");
+  await expect(crawls.change(id, { action: "retry" }, "ada")).rejects.toThrow("the crawl is still running");
   await crawls.applyProgress([progress(id, "finished")]);
   expect(await tasksOf(crawls)).toMatchObject([{ round: 22, retry: { number: 1, kind: "failures" } }]);
 });

@@ -153,7 +153,9 @@ export function withCommand(
 }
 
 function withRetry(record: CrawlRecord, kind: RetryKind, runKey: string | undefined): CrawlRecord {
-  if (!record.isOver || record.progress === undefined) throw refused("the crawl has no run that has ended");
+  if (!record.isOver)
+    throw refused(`the crawl is ${isHalted(record) ? "paused" : "still running"}: try again when it has ended`);
+  if (record.progress === undefined) throw refused("the crawl has no run that has ended");
   if (runKey !== record.runKey) throw refused("the crawl was changed after its last run: run it again");
   if (kind === "cut-short" && !isCutShort(record.progress)) throw refused("nothing was cut short in the last run");
   const { endedMs: _ended, ...progress } = record.progress;

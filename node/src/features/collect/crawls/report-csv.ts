@@ -34,7 +34,7 @@ export async function* crawlReportCsv(
   }
 }
 
-function withOmissions({ omissions, ...line }: CrawledUrl): readonly Line[] {
+function withOmissions({ omissions, isResourceError, ...line }: CrawledUrl): readonly Line[] {
   const { url } = line;
   const lacks = omissions.map((one) => ({
     url,
@@ -42,7 +42,7 @@ function withOmissions({ omissions, ...line }: CrawledUrl): readonly Line[] {
     problem: one.kind,
     detail: omissionDetail(one, url),
   }));
-  return [line, ...lacks];
+  return [isResourceError ? { ...line, problem: "resource-error" } : line, ...lacks];
 }
 
 function examplesOf(report: CrawlReport | undefined): readonly Line[] {

@@ -356,6 +356,7 @@ test("the form takes units, and unfolds the fields that are set", async () => {
   }
   await post("/crawls/new", form);
   expect((await crawls.work()).tasks).toMatchObject([{ limits: { pages: 20_000, bytes: 1.1e9, seconds: 360 } }]);
+  expect((await app.inject(`/crawl?id=${(await crawls.all())[0]?.id}`)).body).toContain("GB, 6 minutes<");
 });
 
 test("only an administrator can make a crawl ignore robots.txt, or preview or edit one that does", async () => {

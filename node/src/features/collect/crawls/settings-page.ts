@@ -8,6 +8,7 @@ import { CAPTURE_BOUNDS, CAPTURE_SWITCHES, namedCaptureOptions } from "../../../
 import type { CrawlConfig } from "../../../contract/settings/crawls.ts";
 import { formTokenField, minorButtonClass } from "../../../web/ui/elements.ts";
 import type { FormValues } from "../../../web/ui/form-controls.ts";
+import { FORMATS } from "../../../web/ui/formats.ts";
 import { type Html, html, type Part } from "../../../web/ui/html.ts";
 import type { Language } from "../../../web/ui/language.ts";
 import { openedField } from "../../../web/ui/opened-form.ts";
@@ -58,7 +59,7 @@ function overview(settings: CrawlConfig, language: Language): Html {
     row(labels.collection, html`<a href="${collectionPath(collection)}">${shownName(collection)}</a>`),
     CAPTURE_BOUNDS.map((name) => row(labels[name], settings[name])),
     CAPTURE_SWITCHES.map((name) => row(t[name], settings[name] === true ? t.yes : undefined)),
-    row(t.limits, t.limitsOf(limits.pages, limits.bytes, limits.seconds / 3_600)),
+    row(t.limits, t.allLimits(limits.pages, limits.bytes, FORMATS[language].duration(limits.seconds))),
     row(t.browser, browser === true ? withBrowser : t.no),
     row(
       labels.readOnlyPosts,

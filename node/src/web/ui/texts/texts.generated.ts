@@ -1802,7 +1802,7 @@ export interface Texts {
       readonly noLists: string;
       readonly settings: string;
       readonly limits: string;
-      readonly limitsOf: (pages: number, bytes: number, hours: number) => string;
+      readonly allLimits: (pages: number, bytes: number, duration: string) => string;
       readonly publish: string;
       readonly isPublished: string;
       readonly browser: string;
@@ -4082,7 +4082,7 @@ export interface Texts {
       readonly heading: string;
       readonly hint: string;
       readonly before: (pages: number) => string;
-      readonly counts: (pages: number, failedPages: number, files: number, failedFiles: number) => string;
+      readonly requested: (pages: number, failedPages: number, files: number, failedFiles: number, missingFiles: number) => string;
       readonly open: string;
       readonly trap: (links: number, pages: number) => string;
       readonly noCapture: string;

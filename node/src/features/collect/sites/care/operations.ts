@@ -8,6 +8,7 @@ import { requireRole } from "../../../../archive/access.ts";
 import type { SiteChange } from "../../../../archive/collections/site-changes.ts";
 import type { ChangeAction } from "../../../../archive/edits/audit-log.ts";
 import { CrawlError } from "../../../../collect/crawl/errors.ts";
+import { failedAddresses } from "../../../../collect/site-care/failed-addresses.ts";
 import { addressOfSite, parseSite, SITE_URL, siteFinder } from "../../../../contract/collections/site-address.ts";
 import {
   MAX_SITES,
@@ -142,11 +143,24 @@ export const SITE_CARE_OPERATIONS = {
   "site-state": operation.readOnly({
     summary: "The state of a site, with its evidence",
     input: Type.Object({ collection: TypedName, address: Type.String({ ...SITE_URL, description: "Of the site" }) }),
-    output: Type.Object({ ...SiteStatusSchema.properties, evidence: Type.String({ description: "One sentence" }) }),
+    output: Type.Object({
+      ...SiteStatusSchema.properties,
+      evidence: Type.String({ description: "One sentence" }),
+      failedAddresses: Type.Optional(
+        Type.Array(Type.Object({ url: Type.String(), status: Type.Integer() }), {
+          description: "If the last run lacks resources: its first pages and resources that answered with an error",
+        }),
+      ),
+    }),
     ...contributorOf("collection"),
-    run: async (needs, { collection, address }) => {
-      const status = needs.siteHistories.statusOf(recordAt(needs, collection, address, "/address"));
-      return { ...status, evidence: evidenceOf(status, "en") };
+    run: async (needs, { collection, address }, { caller, signal }) => {
+      const record = recordAt(needs, collection, address, "/address");
+      const status = needs.siteHistories.statusOf(record);
+      const run = status.lastRun;
+      const lacks = run !== undefined && run.failedResources + run.missingResources > 0;
+      const failed = lacks && (await failedAddresses(needs.readerFor(caller).view(collection), record, run, signal));
+      const named = failed && { failedAddresses: failed.map(({ url, status }) => ({ url, status })) };
+      return { ...status, evidence: evidenceOf(status, "en"), ...named };
     },
     http: "GET /api/v1/collections/:collection/site-records/state",
   }),

@@ -103,6 +103,15 @@ test.each([
   });
 });
 
+test("the skipped rows are named, also one that a later row replaces", () => {
+  const { repeatedRows } = imported("URL,Title\na.example,\nb.example,B\na.example,A\nb.example,B");
+  expect(repeatedRows).toEqual([{ line: 2 }, { line: 5 }]);
+});
+
+test("a row whose query only begins like another is a site of its own", () => {
+  expect(imported("URL\na.example/?id=1\na.example/?id=12")).toMatchObject({ added: 2, invalid: 0 });
+});
+
 test("a repeated row is invalid if each of the two has something of its own", () => {
   expect(imported("URL,Title,Access\na.example,A,\na.example,,private")).toMatchObject({ added: 1, invalid: 1 });
   const known = [recordOf("a.example", { title: "A" })];

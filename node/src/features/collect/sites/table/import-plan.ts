@@ -72,6 +72,8 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
     }),
   );
   const read = withoutRepetitions(all);
+  const kept = new Set(read.map(({ place }) => place));
+  const repeatedRows = all.map(({ place }) => place).filter((place) => !kept.has(place));
   const wanted = read.flatMap(({ change }) => (typeof change === "string" ? [] : change));
   const effects = new Map(plan(wanted).map((effect, at) => [wanted[at], effect]));
   const rows = read.flatMap(({ place, typed, change }): ImportedRow | readonly never[] => {
@@ -94,7 +96,7 @@ export function planImport(tables: readonly UrlTable[], defaults: ImportDefaults
   const report: ImportReport = {
     ...{ added: count("added"), changed: count("changed"), invalid: count("invalid") },
     unchanged: read.length - rows.length,
-    ...(all.length > read.length && { repeated: all.length - read.length }),
+    ...(repeatedRows.length > 0 && { repeated: repeatedRows.length, repeatedRows }),
     ...(markedPrivate > 0 && { markedPrivate }),
     columns: [...new Map(columns.map((column) => [JSON.stringify(column), column])).values()],
     ignoredSheets: tables.flatMap(({ sheet, urlColumn }) => (urlColumn === undefined && sheet !== "" ? sheet : [])),

@@ -86,6 +86,6 @@ function runItem(record: SiteRecord, shown: ShownRun, language: Language): Html 
       html`<li><a href="${pagePath(collection, timestamp, url)}">${url}</a> (${status})</li>`,
   );
   return html`<li><p class="actions"><b>${when}${trialId && ` (${TRIAL_TEXTS[language].one})`}</b>${markOf({ state, needsPerson: state !== "fine" }, language)}${pages && html`<span>${TABLE_TEXTS[language].columns.pages}: ${pages}</span>`}${capture}</p>
-<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.counts(run.pages, run.failedPages, run.resources, failedIn(run))}</p>${traps}
+<p class="facts site-evidence">${cause && evidenceOf({ cause, lastRun: run }, language)} ${t.requested(run.pages, run.failedPages, run.resources, run.failedResources, run.missingResources)}</p>${traps}
 ${failures.length === 0 ? undefined : html`<details><summary>${t.failed}</summary><ul>${failures}</ul></details>`}</li>`;
 }

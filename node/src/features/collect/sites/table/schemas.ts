@@ -91,6 +91,9 @@ export const ImportReportSchema = Type.Object({
   unchanged: count("Sites that have these values already"),
   invalid: count("Rows that cannot be imported"),
   repeated: Type.Optional(count("Rows that are skipped, because they add nothing to another row of their site")),
+  repeatedRows: Type.Optional(
+    Type.Array(Type.Pick(ImportedRowSchema, ["sheet", "line"]), { description: "Where those rows are" }),
+  ),
   markedPrivate: Type.Optional(count("New sites that go on trial, because the list marks them as private")),
   columns: Type.Array(
     Type.Object({
