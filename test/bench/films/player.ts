@@ -24,6 +24,7 @@ export async function player(): Promise<string> {
   await using browser = await openBrowser();
   const tab = await browser.newPage();
   await tab.goto(node.webUrl + pathOf(""));
+  await tab.waitForSelector("video");
   const rows: (string | number)[][] = [];
   const step = async (name: string, code: string, from: number, to = from + 2) => {
     const [startedMs, before] = [performance.now(), await readBytes(node.pid)];
