@@ -11,7 +11,7 @@ import { installPackages, isOnPath } from "../../tools/cluster/host.mjs";
 import { tempDir } from "../testkit/temp-dir.ts";
 
 export const HERITRIX_VERSION = "3.13.0";
-const HOME = join(CACHE, `heritrix-${HERITRIX_VERSION}`);
+const HOME = join(CACHE, `heritrix-bench-${HERITRIX_VERSION}`);
 const LIBRARIES = join(HOME, "lib");
 const JE = "<groupId>com.sleepycat</groupId><artifactId>je</artifactId>";
 /** Heritrix names Berkeley DB JE 7.5.11, which is not in Maven Central. */

@@ -9,8 +9,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
+import { unpackedPackage } from "../testkit/clients/exported-package.ts";
 import { NodeArchive, sampleFile } from "../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../testkit/nodes/archive-node-process.ts";
+import { startTestNode } from "../testkit/nodes/node-in-process.ts";
 import {
   PUBLIC_PLACES,
   REVISIT_TIME,
@@ -18,7 +20,7 @@ import {
   revisitUrl,
   startRevisitArchive,
 } from "../testkit/nodes/revisit-archive.ts";
-import { pageRecord } from "../testkit/samples/warc-builder.ts";
+import { gzipEach, pageRecord } from "../testkit/samples/warc-builder.ts";
 import { tempDir } from "../testkit/temp-dir.ts";
 import { PYTHON_PINS, pythonEnv } from "./python-env.ts";
 import { startPywb } from "./pywb-server.ts";
@@ -54,6 +56,24 @@ test.skipIf(peer === undefined)(`a collection as a WACZ file is valid to ${PIN}`
   });
   const { stdout } = await promisify(execFile)(peer?.python ?? "", ["-c", COMPARE_DIGESTS, path], { cwd: folder.path });
   expect(stdout.trim().split("\n").at(-1)).toBe("7 equal");
+});
+
+test.skipIf(peer === undefined)("pywb finds the pages of a package whose keys differ from the player's", async () => {
+  await using open = new AsyncDisposableStack();
+  const node = open.use(await startTestNode({ web: true }));
+  const urls = ["news/", "%7Eann", "plain"].map((path) => `https://club.example/${path}`);
+  await open.use(new NodeArchive(node)).upload(gzipEach(urls.map((url) => pageRecord(url))));
+  const { bytes } = await unpackedPackage(
+    await fetch(`${node.webUrl}/api/v1/collections/default/wacz?site=club.example`),
+  );
+  const pywb = open.use(await startPywb({}, { "site.wacz": bytes, "collections/.keep": "" }));
+  const run = (program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd: pywb.folder });
+  expect((await run(join(peer?.bin ?? "", "wacz"), "validate", "-f", "site.wacz")).stdout).toContain("WACZ is valid");
+  const manager = join((await pythonEnv(PYTHON_PINS.pywb)).bin, "wb-manager");
+  await run(manager, "init", "site");
+  await run(manager, "add", "--unpack-wacz", "site", "site.wacz");
+  for (const url of urls)
+    expect(await (await fetch(`${pywb.url}/site/2026id_/${url}`)).text()).toBe(`<html><title>${url}</title></html>`);
 });
 
 test.skipIf(peer === undefined)("pywb replays the revisits of a package and of search results", async () => {

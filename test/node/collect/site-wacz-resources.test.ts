@@ -3,15 +3,16 @@
  *
  * @module-tag system
  */
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { unpackedPackage } from "../../testkit/clients/exported-package.ts";
 import { runCommandInProcess } from "../../testkit/clients/node-command.ts";
 import { NodeArchive } from "../../testkit/clients/uploads.ts";
 import { startArchiveNode } from "../../testkit/nodes/archive-node-process.ts";
 import { ODD_CAPTURES, ODD_RECORDS } from "../../testkit/samples/odd-captures.ts";
-import { exchangeRecords, gzipEach, warcRecord } from "../../testkit/samples/warc-builder.ts";
+import { exchangeRecords, gzipEach, httpResponse, warcRecord } from "../../testkit/samples/warc-builder.ts";
 
 const kept = new AsyncDisposableStack();
 let node: Awaited<ReturnType<typeof startArchiveNode>>;
@@ -41,23 +42,60 @@ const TYPES: Record<string, string> = {
   woff2: "font/woff2",
   mp4: "video/mp4",
   png: "image/png",
+  csv: "text/csv",
 };
 const urlOf = (name: string) => `https://${name.replace("/", ".example/")}`;
 
+interface Got {
+  readonly from?: string;
+  readonly as?: string;
+  readonly body?: string | Buffer;
+  readonly language?: string;
+  readonly date?: string;
+  /** Further headers of the request. */
+  readonly sent?: Readonly<Record<string, string>>;
+}
+
 /** @param name - `cdn/a.js` is `https://cdn.example/a.js` */
-function got(name: string, { from = "", as = "", body = "<script></script>" as string | Buffer, language = "" } = {}) {
+function got(name: string, { from, as, body = "<script></script>", language, date, sent }: Got = {}) {
   const headers = { "Content-Type": TYPES[name.split(".")[1] ?? ""] ?? "text/html" };
   const request = {
     ...(from && { Referer: urlOf(from) }),
     ...(as && { "Sec-Fetch-Dest": as }),
     ...(language && { "Accept-Language": language }),
+    ...sent,
   };
-  return exchangeRecords({ uri: urlOf(name), headers, body }, request);
+  return exchangeRecords({ uri: urlOf(name), headers, body, ...(date && { date }) }, request);
+}
+
+const EARLIER = "2019-03-01T10:00:00Z";
+
+/** A page of an earlier year, and its revisit with a request. */
+function revisited(name: string, options: Got): Record<"original" | "revisit", Buffer[]> {
+  const [uri, body] = [urlOf(name), options.body ?? name];
+  const digest = { "WARC-Payload-Digest": `sha1:${createHash("sha1").update(body).digest("hex")}` };
+  const request = got(name, options)[1] ?? Buffer.alloc(0);
+  const fields = {
+    ...digest,
+    "WARC-Record-ID": /WARC-Concurrent-To: (.*)\r/.exec(request.toString())?.[1] ?? "",
+    "WARC-Refers-To-Target-URI": uri,
+    "WARC-Refers-To-Date": EARLIER,
+  };
+  const block = (content: string | Buffer) => httpResponse({ headers: { "Content-Type": "text/html" }, body: content });
+  const contentType = "application/http; msgtype=response";
+  return {
+    original: [warcRecord({ uri, date: EARLIER, block: block(body), fields: digest })],
+    revisit: [warcRecord({ type: "revisit", uri, contentType, block: block(""), fields }), request],
+  };
 }
 
 const HOME = got("club/", { body: '<script src="//cdn.example/named.js"></script>' });
 const FRAME = got("player/7", { from: "club/", as: "iframe" });
 const LIST = warcRecord({ type: "resource", uri: "urn:pageinfo:https://club.example/", block: '{"urls":{}}' });
+const OTHER = got("other/members", { as: "document" });
+const SECRET = got("club/secret", { as: "document" });
+const SECRET_FRAME = got("docs/9", { from: "club/", as: "iframe" });
+const OLD_FRAME = revisited("player/7", { from: "club/", language: "en" });
 
 interface Case {
   readonly name: string;
@@ -139,7 +177,97 @@ test.each<Case>([
       ],
     ],
     has: ["cdn/a.css", "cdn/a.js", "cdn/a.woff2"],
+    unassigned: 3,
+  },
+  {
+    name: "a count of the texts, frames and redirects without a Referer",
+    files: [
+      [
+        HOME,
+        got("cdn/a.csv"),
+        got("player/7"),
+        exchangeRecords({ uri: urlOf("cdn/lib"), status: 302, headers: { Location: "/a.js" } }, {}),
+      ],
+    ],
+    has: [],
+    unassigned: 3,
+  },
+  {
+    name: "a count of a revisit that may be a frame",
+    files: [[OLD_FRAME.original], [HOME, OLD_FRAME.revisit]],
+    has: [],
+    unassigned: 1,
+  },
+  {
+    name: "no guess that needed credentials",
+    files: [
+      [HOME, got("cdn/a.js", { sent: { Cookie: "s=1" } }), got("cdn/b.js", { sent: { Authorization: "Basic x" } })],
+    ],
+    has: [],
     unassigned: 2,
+  },
+  {
+    name: "no guess near a hidden page",
+    files: [[HOME, got("club/secret"), got("cdn/a.js")]],
+    hidden: ["club/secret"],
+    has: [],
+    unassigned: 1,
+  },
+  {
+    name: "not the frame of a hidden page, nor its film",
+    files: [[HOME, SECRET, SECRET_FRAME, got("films/a.mp4", { from: "docs/", as: "video" })]],
+    hidden: ["club/secret"],
+    has: [],
+  },
+  {
+    name: "not the frame of a hidden page before it",
+    files: [[SECRET, SECRET_FRAME, HOME]],
+    hidden: ["club/secret"],
+    has: [],
+  },
+  {
+    name: "not the frame that may be of a hidden page in another tab",
+    files: [[SECRET, HOME, SECRET_FRAME]],
+    hidden: ["club/secret"],
+    has: [],
+    unassigned: 1,
+  },
+  {
+    name: "not what its frame requests in the visit of another site",
+    files: [[HOME, FRAME, OTHER, got("films/a.mp4", { from: "player/", as: "video" })]],
+    has: ["player/7"],
+    unassigned: 1,
+  },
+  {
+    name: "not another site's capture of its frame, nor what that requests",
+    files: [
+      [
+        got("club/", { body: '<iframe src="//player.example/7">' }),
+        FRAME,
+        OTHER,
+        got("player/7", { from: "other/", as: "iframe", body: "other" }),
+        got("player/a.csv", { from: "player/7", as: "empty" }),
+      ],
+    ],
+    has: ["player/7"],
+    unassigned: 1,
+  },
+  {
+    name: "not what its script requests for another origin",
+    files: [
+      [
+        HOME,
+        got("cdn/named.js"),
+        got("other/a.js", { from: "cdn/named.js", as: "script", sent: { Origin: "https://other.example" } }),
+      ],
+    ],
+    has: ["cdn/named.js"],
+  },
+  {
+    name: "what it requests in the next file, and a count of what it may request there",
+    files: [[HOME], [got("films/a.mp4", { from: "club/", as: "video" }), got("cdn/a.js")]],
+    has: ["films/a.mp4"],
+    unassigned: 1,
   },
   {
     name: "nothing hidden, and nothing with the Referer of another site",
@@ -159,6 +287,45 @@ test.each<Case>([
   const { lines, description } = await packageOf(collection);
   expect(lines.map(({ url }) => url).sort()).toEqual(["club/", ...has].map(urlOf).sort());
   expect([description["unassignedResources"], description["complete"]]).toEqual([unassigned, unassigned === undefined]);
+});
+
+test.each([
+  ["in a file that is compressed as a whole", (script: Buffer[]) => gzipSync(Buffer.concat([...HOME, ...script]))],
+  ["that is long, and comes first", (script: Buffer[]) => Buffer.concat([...HOME, ...script].toReversed())],
+])("a request %s is not taken for one without a Referer", async (_name, fileOf) => {
+  const script = got("cdn/a.js", { from: "other/members", sent: { "X-Long": randomBytes(2_200).toString("hex") } });
+  const { lines, description } = await packageOf(await collectionOf(fileOf(script)));
+  expect([lines.length, description["unassignedResources"]]).toEqual([1, 1]);
+});
+
+test("a package has no script of another site on its host", async () => {
+  const file = gzipEach([got("host/ann/"), got("host/bob/list.js")].flat());
+  const { lines, description } = await packageOf(await collectionOf(file), "host.example/ann/");
+  expect([lines.length, description["unassignedResources"]]).toEqual([1, 1]);
+});
+
+test("a package has nothing of the site's next visit after its period", async () => {
+  const date = "2026-01-02T03:30:00Z";
+  const later = [
+    got("club/", { date, as: "document", body: "later" }),
+    got("club/frame", { date, from: "club/", as: "iframe" }),
+    got("club/a.js", { date }),
+  ];
+  const collection = await collectionOf(gzipEach([HOME, ...later].flat()));
+  expect((await packageOf(collection, "club.example&to=202601020310")).lines).toHaveLength(1);
+});
+
+test("pages far apart in a large file each have their film", async () => {
+  const between = Array.from({ length: 800 }, (_, at) =>
+    warcRecord({ uri: urlOf(`other/${at}`), date: EARLIER, block: httpResponse() }),
+  );
+  const visits = Array.from({ length: 6 }, (_, at) => [
+    got(`club/${at}`),
+    between,
+    got(`films/${at}.mp4`, { from: `club/${at}` }),
+  ]);
+  const { lines, description } = await packageOf(await collectionOf(Buffer.concat(visits.flat(2))));
+  expect([lines.length, description["complete"]]).toEqual([12, true]);
 });
 
 test("an archive shows from a site's package what the first one showed", async () => {
@@ -191,15 +358,27 @@ test.each([
     const body = `<script></script><img src="${at}.png">`.padEnd(100) + randomBytes(2_000).toString("hex");
     return [got(page, { body }), got(`${page}.png`, { from: page, body: randomBytes(8_000) })];
   });
-  const collection = await collectionOf(fileOf(exchanges.flat()));
+  await expectFewReads(await collectionOf(fileOf(exchanges.flat())), 200);
+});
+
+test("a package does not read the originals of other sites' revisits", async () => {
+  const pages = Array.from({ length: 100 }, (_, at) => ({
+    own: got(`club/${at}`, { body: `<script></script>${randomBytes(2_000).toString("hex")}` }),
+    ...revisited(`choir/${at}`, { from: "choir/list", body: `<p>${randomBytes(20_000).toString("hex")}` }),
+  }));
+  const files = [pages.flatMap(({ original }) => original), pages.flatMap(({ own, revisit }) => [...own, ...revisit])];
+  await expectFewReads(await collectionOf(...files.map((records) => gzipEach(records))), 100);
+});
+
+async function expectFewReads(collection: string, captures: number): Promise<void> {
   for (const hash of await archive.hashes(collection)) await archive.searchable(hash, collection);
   const readBytes = async () => Number(/rchar: (\d+)/.exec(await readFile(`/proc/${node.pid}/io`, "utf8"))?.[1]);
   const ratio = async () => {
     const before = await readBytes();
     const { bytes, lines } = await packageOf(collection);
-    expect(lines).toHaveLength(200);
+    expect(lines).toHaveLength(captures);
     return ((await readBytes()) - before) / bytes.length;
   };
   // The process also loads modules, and has work in the background.
   expect(Math.min(await ratio(), await ratio(), await ratio())).toBeLessThanOrEqual(5);
-});
+}

@@ -249,7 +249,11 @@ test("a refused command leaves no file", async () => {
 test("the command keeps an incomplete package, and fails with the reason", async () => {
   await using folder = await tempDir("site-wacz");
   const save = (site: string) => run("export-wacz", "--site", site, "--output", join(folder.path, site));
-  expect(await save("youth.club.example")).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(await save("youth.club.example")).toMatchObject({
+    exitCode: 0,
+    stdout: `${join(folder.path, "youth.club.example")} is saved, and it is complete.\n`,
+    stderr: "",
+  });
   expect(await save("club.example")).toMatchObject({
     exitCode: 1,
     stderr: expect.stringContaining("Revisits that have no content") as unknown,

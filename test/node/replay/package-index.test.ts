@@ -16,7 +16,7 @@ async function indexOf(entries: readonly IndexEntry[]) {
   return { starts: lines.map((line) => line.split(" ", 2)), unplayable: described.unplayableCaptures };
 }
 
-test("lines are sorted by the key of the player", async () => {
+test("lines are sorted by the key of the player, and repeated under ours where that differs", async () => {
   const paths = ["/%7Eann", "/a/", "/a-b", "/A?z=1&B=%41", "/a?", "//b", "/a;jsessionid=1", "/ä ö", "/?sid=1", "/%E9"];
   const urls = [
     ...paths.map((path) => `https://www2.a.example${path}`),
@@ -28,7 +28,9 @@ test("lines are sorted by the key of the player", async () => {
     filename: "a.warc",
     facts: undefined,
   }));
-  expect((await indexOf(entries)).starts.map(([key]) => key)).toEqual(urls.map(getSurt).sort());
+  expect((await indexOf(entries)).starts.map(([key]) => key)).toEqual(
+    urls.flatMap((url) => [...new Set([getSurt(url), surt(url)])]).sort(),
+  );
 });
 
 const NAMED = { "WARC-Refers-To-Target-URI": "https://a.example/", "WARC-Refers-To-Date": "2019-01-01T00:00:00Z" };

@@ -60,7 +60,8 @@ export interface UnpackedPackage {
   readonly files: readonly Buffer[];
   /** The WARC file of a site, as text. Empty for a collection. */
   readonly records: string;
-  readonly lines: readonly { key: string; timestamp: string; url: string; status?: string; method?: string }[];
+  /** One for each capture, also if the index has it under two keys. */
+  readonly lines: readonly { timestamp: string; url: string; status?: string; method?: string }[];
 }
 
 /** Needs no other program. */
@@ -75,16 +76,15 @@ export async function unpackedPackage(answer: Response): Promise<UnpackedPackage
   for await (const entry of zip.eachEntry())
     entries.set(entry.fileName, await buffer(await zip.openReadStreamPromise(entry)));
   const text = (name: string) => (entries.get(name)?.length ? gunzipSync(entries.get(name) ?? "").toString() : "");
-  const lines = [...text("indexes/index.cdx.gz").matchAll(/^(\S+) (\d+) (.*)/gm)];
+  const lines = new Set(text("indexes/index.cdx.gz").match(/(?<=^\S+ ).*/gm));
   return {
     bytes,
     description: JSON.parse(String(entries.get("datapackage.json"))) as Record<string, unknown>,
     files: [...entries].filter(([name]) => name.startsWith("archive/")).map(([, file]) => file),
     records: text("archive/site.warc.gz"),
-    lines: lines.map(([, key = "", timestamp = "", json = ""]) => ({
-      key,
-      timestamp,
-      ...(JSON.parse(json) as { url: string }),
+    lines: [...lines].map((line) => ({
+      timestamp: line.slice(0, line.indexOf(" ")),
+      ...(JSON.parse(line.slice(line.indexOf(" "))) as { url: string }),
     })),
   };
 }

@@ -38,7 +38,7 @@ export const COMMANDS: Commands = {
         await rm(partial, { force: true });
       }
       const lacks = await lacksOf(output);
-      if (lacks === undefined) return EXIT_CODES.ok;
+      if (lacks === undefined) return io.show({ output, complete: true }, `${output} is saved, and it is complete.`);
       warn(`${output} is saved, but it is not complete. ${lacks}`);
       return EXIT_CODES.damaged;
     },

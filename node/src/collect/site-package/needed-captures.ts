@@ -26,7 +26,7 @@ import { recordedRequest } from "../../replay/variants/recorded-request.ts";
 import type { PackageParts } from "../../replay/wacz/wacz-export.ts";
 import type { LinkSource } from "../crawl/frontier/targets.ts";
 import { loadedResources, type NamedResources, namedResources } from "./named-resources.ts";
-import { nearbyCaptures } from "./nearby-captures.ts";
+import { NearbyCaptures } from "./nearby-captures.ts";
 import { rememberingKeys } from "./remembered-keys.ts";
 import { type Requester, requesterOf } from "./requester.ts";
 import { isWeb, type Search } from "./site-scope.ts";
@@ -81,8 +81,9 @@ export class NeededCaptures {
     this.#parts = parts;
     this.#search = search;
     this.#captures = rememberingKeys(withoutNotes(parts.index));
+    const nearby = new NearbyCaptures(parts.index, search.scope.name, search.signal);
     this.unnamed = new UnnamedResources(search, {
-      near: (hash, pages) => nearbyCaptures(parts.index, { collection: search.scope.name, hash }, pages, search.signal),
+      near: (hash, pages) => nearby.around(hash, pages),
       requesterOf: (capture) => this.#requesterOf(capture),
       typeOf: async (capture) => (await this.#contentOf(capture, undefined))?.mime ?? "",
     });
@@ -174,17 +175,27 @@ export class NeededCaptures {
         url === wanted.url ? this.#search.scope : { ...this.#search.scope, requestedKeys: requestedKeysOf(wanted.url) };
       const best = await bestCapture(this.#captures, scope, { ...wanted, url }, signal);
       if (best === undefined || best.type === "conversion") continue;
-      if (best.url !== wanted.url && best.urlkey === surt(wanted.url))
-        this.spellings.set(`${recordKey(best)} ${wanted.url}`, { capture: best, url: wanted.url });
       const isSettled = this.#followed.get(recordKey(best)) === timestamp.slice(0, PERIOD_DIGITS);
+      const [first = best, ...others] = isSettled ? [] : await this.#ownOf(best, scope);
+      this.#noteSpelling(first, wanted.url);
       if (isSettled) return [];
-      return [
-        best,
-        ...(await this.#ofSameVisit(best, scope)),
-        ...(await this.#substitutes(best, scope, reference, timestamp)),
-      ];
+      return [first, ...others, ...(await this.#substitutes(first, scope, reference, timestamp))];
     }
     return [];
+  }
+
+  #noteSpelling(capture: StoredCapture, url: string): void {
+    if (capture.url !== url && capture.urlkey === surt(url))
+      this.spellings.set(`${recordKey(capture)} ${url}`, { capture, url });
+  }
+
+  /** The captures of the same visit, without those that other sites requested, unless there are only such. */
+  async #ownOf(best: StoredCapture, scope: AccessScope): Promise<readonly StoredCapture[]> {
+    const captures = [best, ...(await this.#ofSameVisit(best, scope))];
+    if (captures.length === 1) return captures;
+    const own: StoredCapture[] = [];
+    for (const one of captures) if (!this.unnamed.isOfOtherSite(await this.#requesterOf(one))) own.push(one);
+    return own.length > 0 ? own : captures;
   }
 
   async #ofSameVisit(best: StoredCapture, scope: AccessScope): Promise<readonly StoredCapture[]> {

@@ -1,6 +1,7 @@
 /**
  * Writes the index of a package, as ReplayWeb.page reads it. The player loads only the part in which it expects its own
  * key of an address. Unlike ours, that key keeps escapes, closing slashes and session ids, so the lines are sorted anew.
+ * pywb copies the index and searches it with our key, so a capture whose keys differ has a line under each.
  */
 import { createHash } from "node:crypto";
 import { unescape as decoded } from "node:querystring";
@@ -57,7 +58,7 @@ export async function* indexParts(
   await using sorter = new LineSorter({ folder: into.folder });
   for await (const batch of batches) {
     into.described.unplayableCaptures += batch.filter((entry) => !opens(entry)).length;
-    for (const entry of batch.filter((one) => !isPartial(one))) await sorter.add(lineOf(entry));
+    for (const line of batch.filter((one) => !isPartial(one)).flatMap(linesOf)) await sorter.add(line);
   }
   let lines: string[] = [];
   let offset = 0;
@@ -89,8 +90,9 @@ function isPartial({ capture: { type, status }, facts }: IndexEntry): boolean {
 }
 
 /** With milliseconds: the player takes the first capture that is not older than the date that a revisit names. */
-function lineOf({ capture, filename, facts }: IndexEntry): string {
+function linesOf({ capture, filename, facts }: IndexEntry): readonly string[] {
   const fraction = facts?.milliseconds ? String(facts.milliseconds).padStart(3, "0") : "";
-  const row = { urlkey: playerKey(capture), url: playerUrl(capture.url), timestamp: capture.timestamp + fraction };
-  return cdxjLine({ ...capture, ...row }, filename, facts && `sha256:${facts.digest}`);
+  const row = { ...capture, url: playerUrl(capture.url), timestamp: capture.timestamp + fraction };
+  const keys = new Set([playerKey(capture), capture.urlkey]);
+  return [...keys].map((urlkey) => cdxjLine({ ...row, urlkey }, filename, facts && `sha256:${facts.digest}`));
 }
