@@ -54,7 +54,12 @@ test.each<[string, WarcRecordSpec, string | undefined, number]>([
   ["a response with status 304", { block: httpResponse({ status: 304 }) }, undefined, 0],
 ])("%s has its time in the index, and is counted if it does not open", async (_name, spec, time, unplayable) => {
   const status = Number(spec.block.toString().split(" ")[1]);
-  const capture = captureOf({ urlkey: "", timestamp: "20260102030405", type: spec.type ?? "response", status });
+  const capture = captureOf({
+    urlkey: "example,a)/",
+    timestamp: "20260102030405",
+    type: spec.type ?? "response",
+    status,
+  });
   for (const stored of [warcRecord(spec), gzipSync(warcRecord(spec))]) {
     const probe = new RecordProbe();
     for (const part of [stored.subarray(0, 7), stored.subarray(7)]) probe.update(part);
