@@ -12,6 +12,7 @@ import type { RawCapture } from "../archive/services/raw-capture-service.ts";
 import { isFileFault, StorageError } from "../archive/storage/errors.ts";
 import { digestKey, parseDigest } from "../archive/warc/digest.ts";
 import { WarcError } from "../archive/warc/errors.ts";
+import type { RestartPoints } from "../archive/warc/index.ts";
 import {
   type ArchiveRecord,
   endingWith,
@@ -21,7 +22,6 @@ import {
   passedThrough,
   readRecordAt,
 } from "../archive/warc/index.ts";
-import type { RestartPoints } from "../archive/warc/large-block.ts";
 import { fieldOf } from "../model/captures/header-field.ts";
 import { isRedirect } from "../model/captures/is-redirect.ts";
 import { TRUNCATED_FIELD, truncationOf } from "../model/captures/truncation.ts";

@@ -3,7 +3,7 @@
 import type { Substitution } from "../../model/replay/substitution.ts";
 import type { CaptureUse } from "../captures/capture-choice.ts";
 import type { CaptureRange, StoredCapture } from "../catalog/stored-capture.ts";
-import type { Body } from "../warc/record.ts";
+import type { Body } from "../warc/index.ts";
 import type { CaptureQueryOutcome } from "./archive-outcomes.ts";
 import type { ShownArchive, View } from "./view.ts";
 

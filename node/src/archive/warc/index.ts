@@ -24,6 +24,7 @@ export {
 export { CONVERT_HAR, CONVERT_SITE, describeFileType, isZip } from "./foreign-file.ts";
 export { headerText, NO_VERSION, parseLength } from "./headers.ts";
 export { inspectRecord } from "./inspect-record.ts";
+export { RestartPoints } from "./large-block.ts";
 export type { WantedRange } from "./member-records.ts";
 export { ONE_RECORD } from "./members.ts";
 export { decodeContent, openPayload, passedThrough } from "./payload.ts";
@@ -32,6 +33,7 @@ export type {
   ArchiveEntry,
   ArchiveFormat,
   ArchiveRecord,
+  Body,
   ByteSource,
   CaptureRow,
   Compression,

@@ -23,8 +23,8 @@ import type {
 import { localView, type View } from "../../archive/services/view.ts";
 import { isFileFault, StorageError } from "../../archive/storage/errors.ts";
 import { WarcError } from "../../archive/warc/errors.ts";
+import type { RestartPoints } from "../../archive/warc/index.ts";
 import { passedThrough } from "../../archive/warc/index.ts";
-import type { RestartPoints } from "../../archive/warc/large-block.ts";
 import type { ShownCaptures } from "../../collect/missing-resources.ts";
 import { timestampText } from "../../model/captures/timestamp.ts";
 import { BusyFiles } from "../../replay/busy-files.ts";

@@ -47,7 +47,7 @@ import { LostObjects } from "../../archive/storage/lost-objects.ts";
 import { createVolumeMetrics } from "../../archive/storage/metrics.ts";
 import { splitVolumeProblem } from "../../archive/storage/split-volume.ts";
 import { TrialList } from "../../archive/trials/trial-list.ts";
-import { RestartPoints } from "../../archive/warc/large-block.ts";
+import { RestartPoints } from "../../archive/warc/index.ts";
 import type { Hiding } from "../../archive/withdrawals/hidden-captures.ts";
 import { HiddenConversions } from "../../archive/withdrawals/hidden-conversions.ts";
 import { noteVersions } from "../../archive/withdrawals/known-versions.ts";

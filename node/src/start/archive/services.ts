@@ -42,7 +42,7 @@ import { Trash } from "../../archive/trash-and-expiry/trash.ts";
 import { TrialFiles } from "../../archive/trials/trial-files.ts";
 import type { TrialList } from "../../archive/trials/trial-list.ts";
 import { Trials } from "../../archive/trials/trials.ts";
-import type { RestartPoints } from "../../archive/warc/large-block.ts";
+import type { RestartPoints } from "../../archive/warc/index.ts";
 import { createPrefixCheck } from "../../archive/withdrawals/file-prefixes.ts";
 import { FileReasons } from "../../archive/withdrawals/file-reasons.ts";
 import {
