@@ -58,8 +58,12 @@ export class BucketFiles implements AsyncDisposable {
         const first = Math.floor(position / BLOCK_BYTES);
         const last = Math.floor((end - 1) / BLOCK_BYTES);
         try {
-          const bytes = Buffer.concat(await Promise.all(this.#blocks(mark, { first, last, ahead })));
-          return bytes.subarray(position - first * BLOCK_BYTES, end - first * BLOCK_BYTES);
+          const blocks = await Promise.all(this.#blocks(mark, { first, last, ahead }));
+          const wanted = blocks.map((block, at) => {
+            const start = (first + at) * BLOCK_BYTES;
+            return block.subarray(Math.max(0, position - start), end - start);
+          });
+          return Buffer.concat(wanted);
         } catch (error) {
           throw errorOf(error);
         }

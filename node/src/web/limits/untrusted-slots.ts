@@ -141,7 +141,7 @@ export function createUntrustedLimits(monotonicMs: () => number, counter?: Share
     files: new UntrustedSlots(FILES, monotonicMs),
     packages: new UntrustedSlots(PACKAGES, monotonicMs),
     peerCaptures: new UntrustedSlots(PEER_CAPTURES, monotonicMs),
-    waiting: new WaitingResponses(),
+    waiting: new WaitingResponses(monotonicMs),
     longPages: new UntrustedSlots(LONG_PAGES, monotonicMs),
   };
 }

@@ -3,15 +3,20 @@ import { expect, test } from "vitest";
 import { WaitingResponses } from "./waiting-responses.ts";
 
 function setUp() {
-  const [waiting, closed] = [new WaitingResponses(), [] as number[]];
+  let nowMs = 0;
+  const [waiting, closed] = [new WaitingResponses(() => nowMs), [] as number[]];
   let count = 0;
   const add = (bytes: number) => {
     const number = count++;
     const response = Object.assign(new EventEmitter(), { destroy: () => closed.push(number) });
-    waiting.add(response, bytes);
-    return response;
+    return waiting.add(response, bytes) ? response : undefined;
   };
-  return { closed, add, fill: () => Array.from({ length: 1_280 }, () => add(0)) };
+  const fill = () => {
+    const all = Array.from({ length: 1_280 }, () => add(0));
+    nowMs += 2_000;
+    return all;
+  };
+  return { closed, add, fill };
 }
 
 test("the response that has stalled longest makes room, and one that is read stays", () => {
@@ -34,4 +39,10 @@ test("a response frees its room once, when it ends or is closed", () => {
   expect(closed).toEqual([0]);
   add(0);
   expect(closed).toEqual([0, 2]);
+});
+
+test("a newcomer is refused while all others are being read", () => {
+  const { closed, add, fill } = setUp();
+  for (const response of fill()) response?.emit("drain");
+  expect([add(0), closed]).toEqual([undefined, []]);
 });

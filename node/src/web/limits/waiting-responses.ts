@@ -11,27 +11,37 @@ export interface WaitingResponse {
 
 const MIN_BYTES = 256 * 1024;
 const MAX_BYTES = 1_280 * MIN_BYTES;
+const STALLED_MS = 2_000;
 
 export class WaitingResponses {
-  /** With their bytes. The one that has stalled longest comes first. */
-  readonly #responses = new Map<WaitingResponse, number>();
+  /** The one that has stalled longest comes first. */
+  readonly #responses = new Map<WaitingResponse, { readonly bytes: number; readonly readAtMs: number }>();
+  readonly #monotonicMs: () => number;
   #bytes = 0;
 
-  add(response: WaitingResponse, heldBytes: number): void {
+  constructor(monotonicMs: () => number) {
+    this.#monotonicMs = monotonicMs;
+  }
+
+  /** @returns false if responses that are being read take all the room */
+  add(response: WaitingResponse, heldBytes: number): boolean {
     const bytes = Math.max(MIN_BYTES, heldBytes);
-    this.#bytes += bytes;
-    for (const stalled of this.#responses.keys()) {
-      if (this.#bytes <= MAX_BYTES) break;
+    for (const [stalled, { readAtMs }] of this.#responses) {
+      if (this.#bytes + bytes <= MAX_BYTES) break;
+      if (this.#monotonicMs() - readAtMs < STALLED_MS) return false;
       this.#remove(stalled);
       stalled.destroy();
     }
-    this.#responses.set(response, bytes);
-    response.on("drain", () => this.#responses.delete(response) && this.#responses.set(response, bytes));
+    const putLast = () => this.#responses.set(response, { bytes, readAtMs: this.#monotonicMs() });
+    this.#bytes += bytes;
+    putLast();
+    response.on("drain", () => this.#responses.delete(response) && putLast());
     response.on("close", () => this.#remove(response));
+    return true;
   }
 
   #remove(response: WaitingResponse): void {
-    this.#bytes -= this.#responses.get(response) ?? 0;
+    this.#bytes -= this.#responses.get(response)?.bytes ?? 0;
     this.#responses.delete(response);
   }
 }

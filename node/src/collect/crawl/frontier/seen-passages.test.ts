@@ -13,7 +13,7 @@ function open() {
 
 function isNewPage(seen: SeenPassages, path: string, html: string): boolean {
   const url = new URL(path, "https://example.org/").href;
-  const reader = new PassageReader(url);
+  const reader = new PassageReader(url, new Date("2024-05-06T12:35:10Z"));
   const page = readHtml(html, url, "utf-8", reader);
   const contents = { passages: reader.result(page), vocabulary: vocabularyOf(page.content.text) };
   return seen.isNew({ url }, contents, marksOf({ url, headers: [] }, page.marks));
@@ -38,6 +38,15 @@ test.each([
     false,
   ],
   ["its own address", "<script>u='?sort=a&by=x'</script>", "<script>u='?sort=b&by=x'</script>", false],
+  ["other times of day", table("Sunrise,06:41:12"), table("Sunrise,06:43:55"), true],
+  ["other long numbers", table("India,1380004385"), table("India,1393409038"), true],
+  ["a picture of another day", '<img src="cam?time=2024-01-05">', '<img src="cam?time=2024-01-06">', true],
+  [
+    "another picture in a script",
+    "<script>a('/m/3fa85f64c2d1a7b9.jpg')</script>",
+    "<script>a('/m/9b1d4e77a0c3f1e2.jpg')</script>",
+    true,
+  ],
   ["other durations", table("Train,35 minutes"), table("Train,40 minutes"), true],
   ["other times in a list", "<li>6:15<li>7:15", "<li>6:20<li>7:20", true],
   ["another value in a field", '<input readonly value="Ann">', '<input readonly value="Bob">', true],

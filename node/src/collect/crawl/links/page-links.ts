@@ -203,7 +203,7 @@ async function listLinks(
 
 async function htmlLinks(page: FetchedPage, target: Target, following: FollowRules): Promise<PageAnalysis> {
   const body = await textOf(page, true);
-  const passages = target.level === 0 ? new PassageReader(page.url) : undefined;
+  const passages = target.level === 0 ? new PassageReader(page.url, page.date) : undefined;
   const html = readPage(page, body, passages);
   const { base, importMap, policy = referrerPolicyOf(policyHeaderOf(page)) } = html;
   const source = { referrer: page.url, policy, base, importMap };

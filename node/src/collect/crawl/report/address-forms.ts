@@ -51,9 +51,10 @@ export function formsOf(url: string): AddressForms {
 /** Whether an address asks for a page in another format. */
 export const isFormat = (url: string): boolean => /[?&](?:format|fmt|output|export)=/i.test(url);
 
+const ITEM = /id$|^(?:name|page|slug|title)$/i;
 /** Orders, formats and switches have words, 0 or 1 as values. */
 const namesItem = ([name, value]: readonly [string, string]): boolean =>
-  /^(?:[2-9]|\d\d)/.test(value) || /id$|^(?:name|page|slug|title)$/i.test(name);
+  /^(?:[2-9]|\d\d)/.test(value) || ITEM.test(name);
 
 /** Whether an address may be that of a page itself. Those of tools name an action, or have several parameters and no item. */
 export function isOwnAddress(url: string): boolean {
@@ -81,6 +82,7 @@ export function viewOf(url: string, from: string): string | undefined {
   view.search = changed.join("&");
   const pairs = [...view.searchParams];
   const [path, parameters] = formsOf(view.href).form.split("?");
+  if (pairs.some(([name]) => ITEM.test(name))) return undefined;
   // An action is the same for all pages of a folder, but each table has its own orders.
   if (pairs.some(([name]) => VERB.test(name))) return `${path}${VIEW}&${parameters}`;
   if (pairs.length === 0 || pairs.some(namesItem)) return undefined;

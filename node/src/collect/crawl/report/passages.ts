@@ -29,15 +29,21 @@ const BLOCKS: ReadonlySet<string> = new Set(
 const WORD = /-?\p{N}+|[\p{L}\p{M}\p{S}]+/gu;
 const LETTER = /\p{L}/u;
 const DIGIT = /\d/;
-/** How long ago something was, or how long the request took, and the seconds or milliseconds since 1970. */
+/** How long ago something was, or how long the request took. Some trackers omit "ago". */
 const DURATION = anyOf(
-  /\b\d{1,3} (?:seconds?\b(?: ago)?|(?:minute|hour)s? ago)|\b1\d{9}(?:\d{3})?\b/,
+  /\b\d{1,3} (?:seconds?\b(?: ago)?|(?:minute|hour)s? ago)/,
   /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/,
 );
 const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;
-const WHOLE_MINUTE = /^\d+:\d\d(?::00)?$/;
-const LONG_WORD = /[\w+/-]{16,256}/g;
-const AGAINST_CACHES = /(?<=[?&](?:_|cb|nocache|r|rand|random|t|time|timestamp|token|ts)=)[^&]{8,}/g;
+/** Time zones differ by multiples of it. */
+const ZONE_SECONDS = 900;
+const SKEW_SECONDS = 5;
+/** Seconds or milliseconds since 1970. */
+const EPOCH = /\b1\d{9}(?:\d{3})?\b/g;
+/** With the ending of a file's name, if it has one. */
+const LONG_WORD = /[\w+/-]{16,256}(\.[a-z])?/g;
+const AGAINST_CACHES =
+  /(?<=[?&](?:_|cb|nocache|r|rand|random|t|time|timestamp|ts)=)(?:[01][\d.]{9,}|(?=\d*[a-f])[\da-f]{10,})(?=&|$)/g;
 /** Each format has its own way to write these. */
 const MARKUP_OR_DATE = anyOf(
   /(?:<|&lt;)\/?[a-z?][^<>]{0,300}?(?:>|&gt;)|&#?\w{1,8};|https?:\/\/[^\s<>"]{1,500}/,
@@ -53,12 +59,19 @@ function anyOf(...patterns: readonly RegExp[]): RegExp {
 const isToken = (word: string): boolean =>
   RANDOM.test(word) || (/[A-Z]/.test(word) && 3 * (word.match(/[a-z]+|[A-Z]+|\d+/g)?.length ?? 0) >= word.length);
 
-/** Several times are a timetable. So is a whole minute in a table row, where tokens are data too. */
-function withoutVolatile(text: string, isRow: boolean): string {
+function isNow(time: string, now: Date | undefined): boolean {
+  const [, minutes = 0, seconds] = time.split(":").map((part) => Number.parseInt(part, 10));
+  if (now === undefined || seconds === undefined) return false;
+  return (Math.floor(now.getTime() / 1_000) + SKEW_SECONDS - 60 * minutes - seconds) % ZONE_SECONDS <= 2 * SKEW_SECONDS;
+}
+
+/** Several times are a timetable. In a table row, tokens are data too, and so is any time but the present one. */
+function withoutVolatile(text: string, isRow: boolean, now: Date | undefined): string {
   const [time = "", second] = text.match(TIME) ?? [];
-  const isClock = second === undefined && !(isRow && WHOLE_MINUTE.test(time));
+  const isClock = isRow ? isNow(time, now) : second === undefined;
   const timeless = (isClock ? text.replace(time, "") : text).replace(DURATION, "");
-  return isRow ? timeless : timeless.replace(LONG_WORD, (word) => (isToken(word) ? "" : word));
+  if (isRow) return timeless;
+  return timeless.replace(EPOCH, "").replace(LONG_WORD, (word, ending) => (!ending && isToken(word) ? "" : word));
 }
 
 export class PassageReader implements LinkObserver {
@@ -68,12 +81,14 @@ export class PassageReader implements LinkObserver {
   /** How many table rows are open. */
   #rows = 0;
   #isStyle = false;
+  readonly #fetchedAt: Date | undefined;
   readonly #query: string;
   /** Of a page that is no item itself. */
   readonly #parameters: ReadonlySet<string>;
 
   /** @param url - of the page, whose scripts and links to files may repeat its query */
-  constructor(url?: string) {
+  constructor(url?: string, fetchedAt?: Date) {
+    this.#fetchedAt = fetchedAt;
     this.#query = url === undefined ? "" : new URL(url).search;
     this.#parameters = new Set(url === undefined || isOwnAddress(url) ? [] : this.#query.split(/[?&]/));
   }
@@ -122,7 +137,7 @@ export class PassageReader implements LinkObserver {
 
   #end(): void {
     const text = this.#query === "" ? this.#text : this.#text.replaceAll(this.#query, "");
-    const words = text.length > MAX_CHARS ? [text] : withoutVolatile(text, this.#rows > 0).match(WORD);
+    const words = text.length > MAX_CHARS ? [text] : withoutVolatile(text, this.#rows > 0, this.#fetchedAt).match(WORD);
     if (words !== null) this.#add(words.join(" "));
     this.#text = "";
     this.#hasLetter = false;

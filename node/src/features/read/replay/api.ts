@@ -513,8 +513,9 @@ export async function takeCaptureSlots(
   if (!isLong && (heldBy === undefined || capture.bytesInMemory !== undefined)) {
     const heldBytes = capture.bytesInMemory ?? capture.bufferBytes ?? 0;
     const isCounted = heldBytes > SENT_AT_ONCE_BYTES && !isKnownOrMember(callerOf(request)) && !reply.raw.destroyed;
-    if (isCounted) untrusted.waiting.add(reply.raw, heldBytes);
-    return;
+    if (!isCounted || untrusted.waiting.add(reply.raw, heldBytes)) return;
+    await capture[Symbol.asyncDispose]();
+    throw new HttpProblem("overloaded", "too many large files are being read at once; try again soon");
   }
   const slots = { untrusted: isLong ? untrusted.longPages : untrusted.peerCaptures };
   const slotCount = isLong ? Math.ceil(bytesInMemory / BYTES_PER_SLOT) : 1;
