@@ -377,11 +377,11 @@ test.each(["command", "page"])("a trap of junk is named, and the %s crawls it in
   await using node = await startArchiveNode();
   const command = (...words: readonly string[]) => runCommandInProcess("crawl", ...words, "--data", node.dataDir);
   const { stderr } = await command(`${site.url}/`, "--scope", "host", "--delay", "0");
-  expect(stderr).toMatch(/54 × noindex page.*\/\*\?of=\*.*6 links not followed/);
+  expect(stderr).toMatch(/54 × page with nothing new.*\/\*\?of=\*.*6 links not followed/);
   const id = /crawl continue (\S+)/.exec(stderr)?.[1] ?? "";
   const [person, path] = [await logIn(node), `/crawl?id=${id}`];
   expect((await person.get(path)).text).toMatch(
-    /54 pages fetched with noindex.*6 links not followed.*>Fetch the skipped links</s,
+    /54 pages fetched with nothing new.*6 links not followed.*>Fetch the skipped links</s,
   );
   expect((await command("omissions", id)).stdout).toMatch(
     /^no page is incomplete.*6 links not followed.*crawl continue/s,
