@@ -81,7 +81,7 @@ test("a site names its traps, and one step crawls it with them, once", async () 
   };
   await command("save", "--private-networks", "true");
   expect(await toolsAfter(() => command("crawl"))).toBe(54);
-  expect(await command("state")).toMatch(/54 × noindex.*: \/\*\/\*\?of=\* \(6 links.*--with-traps/s);
+  expect(await command("state")).toMatch(/54 × page with nothing new.*: \/\*\/\*\?of=\* \(6 links.*--with-traps/s);
   await user.open(`${TABLE}&host=${site.url}`);
   expect(user.page).toMatch(/Skipped 6 links.*after trying 54: <code>/);
   expect(await toolsAfter(() => user.press("Crawl with the skipped links"))).toBe(60);
