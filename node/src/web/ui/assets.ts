@@ -27,7 +27,7 @@ const scriptDigests = new Set<string>();
 
 /** Reads a script, and allows it on pages. Call it when the module is loaded, and put the result in a `<script>` element. */
 export function pageScript(file: URL): Html {
-  const text = withoutComments(readFileSync(file, "utf8"));
+  const text = withoutComments(readFileSync(file, "utf8")).replace(/^ +/gm, "");
   scriptDigests.add(digestOf(text));
   return new Html(text);
 }
