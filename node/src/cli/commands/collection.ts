@@ -85,7 +85,7 @@ export const COMMANDS: Commands = {
         ...columnsOf("captures", "state"),
         RECEIVED: "receivedAt",
         NAME: "filename",
-        PACKAGE: "package",
+        ...(files.some((file) => file.package !== undefined) && columnsOf("package")),
       });
       return show(files, table);
     },
