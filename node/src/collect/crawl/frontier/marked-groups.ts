@@ -270,7 +270,7 @@ export class MarkedGroups {
     const { form, ending } = formsOf(url);
     // Most endings are titles, which need no row.
     const groups = ending === undefined || this.#group(ending) === UNKNOWN ? [form] : [form, ending];
-    for (const group of [...groups, this.#viewOf(id, url) ?? []].flat()) {
+    for (const group of [...groups, this.#viewOf(id, url)].filter((one) => one !== undefined)) {
       const { changes } = this.#sql(
         `INSERT INTO url_groups (form, content) VALUES (?, 1)
          ON CONFLICT DO UPDATE SET content = min(content + 1, ${MAX_COUNTED}), run = 0, met = 0
@@ -288,7 +288,7 @@ export class MarkedGroups {
       if (url === undefined) return;
       this.#restartCombinations(via, String(url));
       const { form, ending } = formsOf(String(url));
-      for (const group of [form, ending ?? [], this.#viewOf(via, String(url)) ?? []].flat()) {
+      for (const group of [form, ending, this.#viewOf(via, String(url))].filter((one) => one !== undefined)) {
         this.#sql("UPDATE url_groups SET run = 0, met = 0, has_led = 1 WHERE form = ?").run(group);
         this.#requeue("form = ?", group);
       }

@@ -81,11 +81,11 @@ export function viewOf(url: string, from: string): string | undefined {
     .filter((pair) => pair !== "" && !known.has(pair));
   view.search = changed.join("&");
   const pairs = [...view.searchParams];
+  if (pairs.length === 0 || pairs.some(([name]) => ITEM.test(name))) return undefined;
   const [path, parameters] = formsOf(view.href).form.split("?");
-  if (pairs.some(([name]) => ITEM.test(name))) return undefined;
   // An action is the same for all pages of a folder, but each table has its own orders.
   if (pairs.some(([name]) => VERB.test(name))) return `${path}${VIEW}&${parameters}`;
-  if (pairs.length === 0 || pairs.some(namesItem)) return undefined;
+  if (pairs.some(namesItem)) return undefined;
   return `${view.host}${view.pathname.replace(/\d+/g, "*")}${VIEW}&${parameters}`;
 }
 
