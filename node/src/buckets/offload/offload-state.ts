@@ -10,6 +10,7 @@ export interface OffloadStateParts {
 }
 
 export async function readOffloadState({ config, identity }: OffloadStateParts): Promise<OffloadState> {
-  const text = await readIfExists(dataFiles(config.dataDir).objectStore);
-  return inOwnFolder(text === undefined ? undefined : (JSON.parse(text) as OffloadState), identity());
+  const { objectStore, bucketFolder } = dataFiles(config.dataDir);
+  const [text, noted] = await Promise.all([readIfExists(objectStore), readIfExists(bucketFolder)]);
+  return inOwnFolder(text === undefined ? undefined : (JSON.parse(text) as OffloadState), identity(), noted);
 }

@@ -26,3 +26,9 @@ test("a restore continues in the recorded folder, also if that of a former key h
   expect(lastUsed(folders, "with 2").folder).toBe("with 2");
   for (const recorded of [undefined, "foreign", "with 0"]) expect(lastUsed(folders, recorded).folder).toBe("with 3");
 });
+
+test("a node that has stopped during its first uploads keeps that folder after a key change", () => {
+  const { folder } = remembered;
+  expect(inOwnFolder(undefined, { nodeId, moves }, folder)).toEqual({ ...begun, folder });
+  expect(inOwnFolder(undefined, { nodeId, moves: [] }, folder)).toEqual(begun);
+});

@@ -28,10 +28,14 @@ export interface Identity {
 /**
  * Keeps the folder recorded on the volume if it is this node's. If the volume is a copy of another node's, this node
  * starts in its own folder.
+ *
+ * @param noted - recorded before the first upload, whereas `state` is written after it
  */
-export function inOwnFolder(state: OffloadState | undefined, identity: Identity): OffloadState {
-  if (state !== undefined && possibleFolders(identity).includes(state.folder)) return state;
-  const begun = { folder: folderOf(identity.nodeId), epoch: "", sent: 0, deleted: 0 };
+export function inOwnFolder(state: OffloadState | undefined, identity: Identity, noted?: string): OffloadState {
+  const possible = possibleFolders(identity);
+  if (state !== undefined && possible.includes(state.folder)) return state;
+  const folder = possible.find((one) => one === noted) ?? folderOf(identity.nodeId);
+  const begun = { folder, epoch: "", sent: 0, deleted: 0 };
   return state?.isUnmerged === true ? { ...begun, isUnmerged: true } : begun;
 }
 

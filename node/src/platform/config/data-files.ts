@@ -91,7 +91,7 @@ export const FILE_STATES = {
   bucketFolder: defineState({
     file: "bucket-folder.txt",
     keep: "progress",
-    contents: "the archive's folder in the bucket, for a promoted replica",
+    contents: "the archive's folder in the bucket, for a promoted replica and after a key change",
   }),
   bucketFixity: defineState({
     file: "bucket-fixity.json",
