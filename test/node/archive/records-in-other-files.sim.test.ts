@@ -380,6 +380,54 @@ test("an erased file without a hidden page casts no doubt after a rebuild", asyn
   await untilListed(owner, WITHOUT_ANN);
 });
 
+test.for(["withdrawn", "excluded"])(
+  "they stay hidden after a rebuild if the file of their %s page is erased",
+  async (how) => {
+    await using stack = new AsyncDisposableStack();
+    const { owner } = await MirrorArchive.startAll(stack, "owner");
+    await owner.declare({ name: collection, ...(how === "excluded" && { exclude: [ANN] }) });
+    const [ann, bob] = [gzipEach([response(ANN, "ann")]), gzipEach([response(BOB, "bob")])];
+    for (const file of [ann, bob, meta]) await owner.api.upload(file, collection);
+    if (how === "withdrawn") await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+    await owner.place.command("withdraw", sha256Of(ann), "--erase", "--collection", collection);
+    await untilListed(owner, WITHOUT_ANN);
+    await rebuild(owner);
+    expect((await listed(owner)).slice(0, 2)).toBe("00");
+    await world.pass("1m");
+    expect(await listed(owner)).toBe(WITHOUT_ANN);
+    expect((await owner.api.get("/api/v1/status")).text).toContain("records-in-doubt");
+  },
+);
+
+test("the doubt that an erased file casts after a rebuild ends when the other files are read", async () => {
+  await using stack = new AsyncDisposableStack();
+  const [cv, other] = [gzipEach([response(`${BOB}/cv`, "cv")]), gzipEach([response(`${BOB}/old`, "old")])];
+  const owner = await start(stack, pages, meta, cv, other);
+  await owner.place.ask("withdraw-page", { collection, address: `${BOB}/cv`, reason: "asked" });
+  await owner.place.command("withdraw", sha256Of(other), "--erase", "--collection", collection);
+  await rebuild(owner);
+  await world.pass("1m");
+  expect([await listed(owner), await download(owner, meta)]).toEqual([ALL, 200]);
+  expect((await owner.api.get("/api/v1/status")).text).not.toContain("records-in-doubt");
+});
+
+test("any number of conversions leave the search while they are in doubt", async () => {
+  await using stack = new AsyncDisposableStack();
+  const others = Array.from({ length: 10_001 }, (_, at) => text(`a${at}`, "x", { "WARC-Refers-To": id("bob") }));
+  const last = [
+    text("bob", KEPT, { "WARC-Refers-To": id("bob") }),
+    text("zann", SECRET, { "WARC-Refers-To": id("ann") }),
+  ];
+  const owner = await start(stack, pages, Buffer.concat([...others, ...last]));
+  await owner.until("the text", () => found(owner, SECRET));
+  using _reads = slowReads(60_000);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect([await found(owner, SECRET), await inCalendar(owner, "zann")]).toEqual([false, false]);
+  expect((await read(owner, `/town/2024id_/${BOB}`)).status).toBe(200);
+  await world.pass("2m");
+  expect([await found(owner, SECRET), await found(owner, KEPT)]).toEqual([false, true]);
+});
+
 test("the texts of a WET file stay while the file of an excluded page is read", async () => {
   await using stack = new AsyncDisposableStack();
   const { owner } = await MirrorArchive.startAll(stack, "owner");

@@ -380,6 +380,7 @@ export type CatalogReads = JournalReads &
     readonly fileAges: FileCopyReads["fileAges"];
     readonly hasOrphans: RecordIdReads["hasOrphans"];
     readonly unidentified: RecordIdReads["unidentified"];
+    readonly nextUnidentified: RecordIdReads["nextUnidentified"];
     readonly forgottenFiles: RecordIdReads["forgottenFiles"];
     readonly hasDoubted: RecordIdReads["hasDoubted"];
     readonly isSettled: RecordIdReads["isSettled"];

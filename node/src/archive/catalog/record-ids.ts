@@ -151,6 +151,8 @@ export interface RecordIdReads {
     readonly collection: string;
     readonly hashes: readonly string[];
   }) => readonly UnidentifiedFile[];
+  /** Some of the collection's present files whose ids are not stored. */
+  readonly nextUnidentified: (collection: string) => readonly Required<UnidentifiedFile>[];
   /** The former files of a collection whose captures are unknown, as they are after a restore or a rebuild. */
   readonly forgottenFiles: (collection: string) => readonly string[];
   readonly orphansIn: (file: FileName) => readonly Pick<AttachedRecord, "offset" | "skip">[];
@@ -161,6 +163,8 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
+const NEXT_UNIDENTIFIED = `SELECT hash, size FROM blobs b WHERE collection = (SELECT id FROM collections WHERE name = :collection)
+  AND NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = b.hash) LIMIT 100`;
 const ANY_DOUBTED = `SELECT 1 FROM blobs b CROSS JOIN orphans o ON o.blob = b.sequence
   WHERE b.collection = (SELECT id FROM collections WHERE name = ?) AND NOT ${IS_TEXT_FILE} AND ${IN_DOUBT} LIMIT 1`;
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
@@ -177,6 +181,10 @@ export function recordIdReads(database: DatabaseSync): RecordIdReads {
       prepared(database, UNIDENTIFIED)
         .all({ collection, hashes: JSON.stringify(hashes) })
         .map(({ hash, size }) => ({ hash: String(hash), ...(size !== null && { size: Number(size) }) })),
+    nextUnidentified: (collection) =>
+      prepared(database, NEXT_UNIDENTIFIED)
+        .all({ collection })
+        .map(({ hash, size }) => ({ hash: String(hash), size: Number(size) })),
     forgottenFiles: (collection) =>
       prepared(database, FORGOTTEN)
         .all(collection)

@@ -1,6 +1,7 @@
 /**
  * Supplies the catalog with the ids of the records of hidden pages, so that an orphan which names one from another file is
  * hidden and erased too (`../catalog/record-ids.ts`). In a collection with orphans, each file with a hidden page is read once.
+ * If such a file may be missing, the other files are read too, so that only the orphans without a page stay hidden.
  * The ids of erased records go into the journal in every collection, because an orphan can arrive when their file is gone.
  */
 
@@ -23,6 +24,7 @@ import { erasedCaptures, scopeWithout } from "../erasure/page-scope.ts";
 import type { FileName } from "../history/file-state.ts";
 import type { ArchiveParser } from "../ingest/archive-parser.ts";
 import type { FileEvents } from "../storage/file-events.ts";
+import type { HiddenCaptures } from "./hidden-captures.ts";
 import type { HiddenConversions } from "./hidden-conversions.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
@@ -97,7 +99,10 @@ export class RecordIds extends BackgroundTask {
         if (running.has(name)) return this.#doubt(name, signal);
         running.set(
           name,
-          this.#learnOrLog(name, signal).finally(() => running.delete(name)),
+          this.#learnOrLog(name, signal)
+            .then(() => this.#findOtherPages(name, signal))
+            .catch(() => this.#failed.add(name))
+            .finally(() => running.delete(name)),
         );
         return untilAborted(Promise.resolve(running.get(name)), AbortSignal.timeout(PAUSE_MS));
       });
@@ -119,6 +124,13 @@ export class RecordIds extends BackgroundTask {
     });
     if (isLearned) this.#failed.delete(collection);
     else this.#failed.add(collection);
+  }
+
+  /** Each file that is read starts another pass, which calls this again. */
+  async #findOtherPages(collection: string, signal: AbortSignal): Promise<void> {
+    if (!this.#incomplete.has(collection)) return;
+    for (const { hash, size } of await this.#parts.index.read("nextUnidentified", collection, signal))
+      await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal);
   }
 
   /** Returns once the orphans of hidden pages are hidden, by a short read or else by doubt. */
@@ -170,21 +182,29 @@ export class RecordIds extends BackgroundTask {
     const turn = Symbol();
     this.#lastTurns.set(collection, turn);
     const ranges = hidings.flatMap((hiding) => hiding.ranges());
-    const hashes = await index.read("filesEverWith", { collection, ranges }, signal);
+    const hashes = ranges.length === 0 ? [] : [...(await this.#mayHaveHad(collection, ranges, signal))];
     const files = await index.read("unidentified", { collection, hashes }, signal);
     const unread = new Map(files.flatMap(({ hash, size }) => (size === undefined ? [] : [[hash, size]])));
-    const isWhole = hidings.length === 0 || !(await this.#lacksIds(collection, files, signal));
+    const isWhole = hidings.length === 0 || !(await this.#lacksIds(collection, files));
     if (unread.size > 0 || !isWhole) await this.#settle(collection, false, signal);
     return { turn, unread, isWhole };
   }
 
+  /** A file whose captures are forgotten, as after a restore, counts as having had any page. */
+  async #mayHaveHad(collection: string, ranges: readonly HiddenCaptures[], signal: AbortSignal): Promise<Set<string>> {
+    const { index } = this.#parts;
+    return new Set([
+      ...(await index.read("filesEverWith", { collection, ranges }, signal)),
+      ...(await index.read("forgottenFiles", collection, signal)),
+    ]);
+  }
+
   /** Whether a file that may have a hidden page has gone before its ids were read, or has never reached a mirror. */
-  async #lacksIds(collection: string, files: readonly UnidentifiedFile[], signal: AbortSignal): Promise<boolean> {
-    const { collections, edits, index, lacksFiles } = this.#parts;
+  async #lacksIds(collection: string, files: readonly UnidentifiedFile[]): Promise<boolean> {
+    const { collections, edits, lacksFiles } = this.#parts;
     for (const { hash, size } of files)
       if (size === undefined && !(await edits.get(ERASED_IDS, editKey({ collection, hash }, 0)))) return true;
-    if (!collections().some(({ name, mirror }) => name === collection && mirror)) return false;
-    return (await lacksFiles(collection)) || (await index.read("forgottenFiles", collection, signal)).length > 0;
+    return collections().some(({ name, mirror }) => name === collection && mirror) && lacksFiles(collection);
   }
 
   async #settle(collection: string, settled: boolean, signal: AbortSignal): Promise<void> {
@@ -257,7 +277,6 @@ export class RecordIds extends BackgroundTask {
 
   /**
    * The files with orphans that may belong to an erased page, because a file with the page has gone before its ids were read.
-   * A file whose captures are forgotten counts as having had the page.
    *
    * @param rewrites - those of the erasure's collection
    */
@@ -269,10 +288,7 @@ export class RecordIds extends BackgroundTask {
     const { index, edits } = this.#parts;
     const { collection, id } = erasure;
     if (!(await index.read("hasOrphans", collection, signal))) return [];
-    const hashes = new Set([
-      ...(await index.read("filesEverWith", { collection, ranges: erasedCaptures(erasure) }, signal)),
-      ...(await index.read("forgottenFiles", collection, signal)),
-    ]);
+    const hashes = await this.#mayHaveHad(collection, erasedCaptures(erasure), signal);
     for (const rewrite of rewrites) {
       // The copy that another erasure has made still has the page's records.
       if (rewrite.erasures.includes(id) && !(await edits.get(ERASED_IDS, editKey(rewrite, 0))))

@@ -28,7 +28,10 @@ test.each([
   ["other markup", "<p>Tall <b>ferns</b>", '<li class="odd"><a href="?x">Tall</a>\n ferns', false],
   ["a clock", "<p>Made at 14:05:09 in 0.031 s", "<p>Made at 9:05:10 in 12 ms", false],
   ["a token", '<script>t = "9f86d081884c7d659a2f"</script>', '<script>t = "60303ae22b998861bce3"</script>', false],
-  ["ages", table("Ann,40 seconds"), table("Ann,2 minutes ago"), false],
+  ["ages", table('Ann,<a title="at 12:34:30">40 seconds</a>'), table("Ann,2 minutes ago"), false],
+  ["other measurements in seconds", table("Ann,40 seconds"), table("Ann,41 seconds"), true],
+  ["other results in a row", table("Ann finished in 40 s"), table("Ann finished in 41 s"), true],
+  ["other seconds in a text", "<p>Boil for 40 seconds", "<p>Boil for 50 seconds", true],
   ["its own order as a file", '<a href="t.csv?by=x&sort=a">CSV</a>', '<a href="t.csv?by=x&sort=b">CSV</a>', false],
   ["a clock in a row", table("Now,14:05:09"), table("Now,14:05:10"), false],
   [

@@ -29,11 +29,11 @@ const BLOCKS: ReadonlySet<string> = new Set(
 const WORD = /-?\p{N}+|[\p{L}\p{M}\p{S}]+/gu;
 const LETTER = /\p{L}/u;
 const DIGIT = /\d/;
-/** How long ago something was, or how long the request took. Some trackers omit "ago". */
-const DURATION = anyOf(
-  /\b\d{1,3} (?:seconds?\b(?: ago)?|(?:minute|hour)s? ago)/,
-  /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/,
-);
+const AGE = /\b\d{1,3} (?:second|minute|hour)s? ago/gi;
+/** An age only in an element that states its time, as trackers write it. Elsewhere it is a measurement. */
+const SECONDS = /\b\d\d? seconds?\b(?: ago)?/gi;
+/** How long the request took. */
+const DURATION = /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/gi;
 const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;
 /** Time zones differ by multiples of it. */
 const ZONE_SECONDS = 900;
@@ -65,13 +65,16 @@ function isNow(time: string, now: Date | undefined): boolean {
   return (Math.floor(now.getTime() / 1_000) + SKEW_SECONDS - 60 * minutes - seconds) % ZONE_SECONDS <= 2 * SKEW_SECONDS;
 }
 
-/** Several times are a timetable. In a table row, tokens are data too, and so is any time but the present one. */
+/** Several times are a timetable. In a table row, tokens and durations are data too, and so is any time but the present one. */
 function withoutVolatile(text: string, isRow: boolean, now: Date | undefined): string {
   const [time = "", second] = text.match(TIME) ?? [];
   const isClock = isRow ? isNow(time, now) : second === undefined;
-  const timeless = (isClock ? text.replace(time, "") : text).replace(DURATION, "");
+  const timeless = (isClock ? text.replace(time, "") : text).replace(AGE, "");
   if (isRow) return timeless;
-  return timeless.replace(EPOCH, "").replace(LONG_WORD, (word, ending) => (!ending && isToken(word) ? "" : word));
+  return timeless
+    .replace(DURATION, "")
+    .replace(EPOCH, "")
+    .replace(LONG_WORD, (word, ending) => (!ending && isToken(word) ? "" : word));
 }
 
 export class PassageReader implements LinkObserver {
@@ -81,6 +84,7 @@ export class PassageReader implements LinkObserver {
   /** How many table rows are open. */
   #rows = 0;
   #isStyle = false;
+  #isDated = false;
   readonly #fetchedAt: Date | undefined;
   readonly #query: string;
   /** Of a page that is no item itself. */
@@ -93,8 +97,10 @@ export class PassageReader implements LinkObserver {
     this.#parameters = new Set(url === undefined || isOwnAddress(url) ? [] : this.#query.split(/[?&]/));
   }
 
-  open(element: string, { src, d, points, readonly, value }: Readonly<Record<string, string | undefined>> = {}): void {
+  open(element: string, attributes: Readonly<Record<string, string | undefined>> = {}): void {
+    const { src, d, points, readonly, value, datetime, title = "" } = attributes;
     this.#pass(element, 1);
+    this.#isDated = datetime !== undefined || title.search(TIME) >= 0;
     const drawing = src?.startsWith("data:") === true ? src : (d ?? points);
     if (drawing !== undefined) this.#add(drawing);
     if (readonly !== undefined) this.text(value ?? "");
@@ -102,7 +108,7 @@ export class PassageReader implements LinkObserver {
 
   text(text: string): void {
     if (this.#isStyle) return;
-    this.#text += text;
+    this.#text += this.#isDated ? text.replace(SECONDS, "") : text;
     this.#hasLetter ||= LETTER.test(text);
   }
 
@@ -128,6 +134,7 @@ export class PassageReader implements LinkObserver {
   }
 
   #pass(element: string, step: number): void {
+    this.#isDated = false;
     this.#isStyle = element === "style" && step > 0;
     // A number alone says nothing, so it joins the next block.
     if (element === "tr" || (this.#rows === 0 && this.#hasLetter && BLOCKS.has(element))) this.#end();
