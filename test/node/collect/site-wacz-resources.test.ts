@@ -95,6 +95,7 @@ const LIST = warcRecord({ type: "resource", uri: "urn:pageinfo:https://club.exam
 const OTHER = got("other/members", { as: "document" });
 const SECRET = got("club/secret", { as: "document" });
 const SECRET_FRAME = got("docs/9", { from: "club/", as: "iframe" });
+const FILM = got("films/a.mp4", { from: "club/", as: "video" });
 const OLD_FRAME = revisited("player/7", { from: "club/", language: "en" });
 
 interface Case {
@@ -231,6 +232,33 @@ test.each<Case>([
     hidden: ["club/secret"],
     has: [],
     unassigned: 1,
+  },
+  {
+    name: "not the film of a hidden page in the file before",
+    files: [[SECRET], [FILM, HOME]],
+    hidden: ["club/secret"],
+    has: [],
+    unassigned: 1,
+  },
+  {
+    name: "not the film that may be of a hidden page in another worker's file",
+    files: [[got("club/secret", { date: "2026-01-02T03:02:00Z" })], [HOME], [FILM]],
+    hidden: ["club/secret"],
+    has: [],
+    unassigned: 1,
+  },
+  {
+    name: "not what a frame requests at the start of a file, after a hidden page of another site",
+    files: [[OTHER], [got("films/a.mp4", { from: "player/", as: "video" }), HOME, FRAME]],
+    hidden: ["other/members"],
+    has: ["player/7"],
+    unassigned: 1,
+  },
+  {
+    name: "its film, although a page of another day or host is hidden",
+    files: [[got("club/secret", { date: EARLIER })], [OTHER], [HOME, FILM]],
+    hidden: ["club/secret", "other/members"],
+    has: ["films/a.mp4"],
   },
   {
     name: "not what its frame requests in the visit of another site",

@@ -25,6 +25,7 @@ import { unlessDamaged } from "../../replay/record-copy.ts";
 import { recordedRequest } from "../../replay/variants/recorded-request.ts";
 import type { PackageParts } from "../../replay/wacz/wacz-export.ts";
 import type { LinkSource } from "../crawl/frontier/targets.ts";
+import { hiddenVisits } from "./hidden-visits.ts";
 import { loadedResources, type NamedResources, namedResources } from "./named-resources.ts";
 import { NearbyCaptures } from "./nearby-captures.ts";
 import { rememberingKeys } from "./remembered-keys.ts";
@@ -84,6 +85,7 @@ export class NeededCaptures {
     const nearby = new NearbyCaptures(parts.index, search.scope.name, search.signal);
     this.unnamed = new UnnamedResources(search, {
       near: (hash, pages) => nearby.around(hash, pages),
+      isNearHidden: hiddenVisits(parts.index, search),
       requesterOf: (capture) => this.#requesterOf(capture),
       typeOf: async (capture) => (await this.#contentOf(capture, undefined))?.mime ?? "",
     });

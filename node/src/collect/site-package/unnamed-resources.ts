@@ -16,6 +16,7 @@ import { isWeb, type Search } from "./site-scope.ts";
 
 interface Sources {
   readonly near: (hash: string, documents: readonly NearbyPage[]) => AsyncIterable<Stretch>;
+  readonly isNearHidden: (capture: StoredCapture, ofHost?: string) => Promise<boolean>;
   readonly requesterOf: (capture: StoredCapture) => Promise<Requester>;
   /** Reads the media type, which the index lacks for a revisit. */
   readonly typeOf: (capture: StoredCapture) => Promise<string>;
@@ -29,6 +30,8 @@ interface Found {
 
 interface Row extends NearbyCapture {
   readonly request: Requester;
+  /** Whether the `Referer` is only an origin, of which something hidden was captured at about this time. */
+  readonly isOfHiddenOrigin: boolean;
 }
 
 interface Candidate extends Row {
@@ -109,8 +112,12 @@ export class UnnamedResources {
   async *find(): AsyncGenerator<Found, void> {
     for (const [hash, documents] of this.#pending) {
       this.#pending.delete(hash);
-      for await (const { captures, isFileStart } of this.#sources.near(hash, documents))
-        yield* this.#takeFrom(this.#candidates(hash, await this.#withRequests(captures), isFileStart));
+      for await (const { captures, isFileStart } of this.#sources.near(hash, documents)) {
+        // The visit of a hidden page may continue from another file.
+        const isStart =
+          isFileStart && captures[0] !== undefined && !(await this.#sources.isNearHidden(captures[0].capture));
+        yield* this.#takeFrom(this.#candidates(hash, await this.#withRequests(captures), isStart));
+      }
     }
   }
 
@@ -136,8 +143,11 @@ export class UnnamedResources {
 
   async #withRequests(captures: readonly NearbyCapture[]): Promise<readonly Row[]> {
     const rows: Row[] = [];
-    for (const one of captures)
-      if (isWeb(one.capture.url)) rows.push({ ...one, request: await this.#requesterOf(one) });
+    for (const one of captures.filter(({ capture }) => isWeb(capture.url))) {
+      const request = await this.#requesterOf(one);
+      const isOfHiddenOrigin = request.isOrigin && (await this.#sources.isNearHidden(one.capture, request.referer));
+      rows.push({ ...one, request, isOfHiddenOrigin });
+    }
     return rows;
   }
 
@@ -152,7 +162,13 @@ export class UnnamedResources {
       const { referer, isOrigin } = row.request;
       const name = referer === undefined ? "" : (isOrigin ? originOf : surt)(referer);
       const isPlaced = hidden.size === 0 && row.capture.hash === hash && (isFileStart || page !== undefined);
-      return { ...row, document: latest.get(name), page, isPlaced, mayBeOfHidden: hidden.has(name) };
+      return {
+        ...row,
+        document: latest.get(name),
+        page,
+        isPlaced,
+        mayBeOfHidden: row.isOfHiddenOrigin || hidden.has(name),
+      };
     };
     const candidates: Candidate[] = [];
     for (const row of rows) {
