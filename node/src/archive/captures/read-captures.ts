@@ -18,6 +18,7 @@ import {
   detectCompression,
   type InspectedRecord,
   inspectRecord,
+  type RecordBlock,
   readEntryGroups,
 } from "../warc/index.ts";
 import {
@@ -36,7 +37,9 @@ import { surt } from "./surt.ts";
 
 export interface CaptureVisitor {
   /** Called once per capture, in stored order. A returned promise is awaited. */
-  row?(row: CaptureRow): void | Promise<void>;
+  row?(row: CaptureRow, record: RecordMetadata): void | Promise<void>;
+  /** Called once per record, before its row. @returns its block, which is then read to the end */
+  record?(record: ArchiveRecord): RecordBlock;
   /** Called once, after the last row. */
   attached?(records: readonly AttachedRecord[]): void;
   /** Stored bytes read so far. */
@@ -63,7 +66,7 @@ export async function readCaptures(
   const take = (entry: ArchiveEntry): void | Promise<void> => {
     visitor.progress?.(entry.kind === "damage" ? endOf(entry.damage) : entry.record.place.offset);
     if (entry.kind === "damage") return tally.damage(entry.damage);
-    const found = inspect(entry.record);
+    const found = inspect(entry.record, visitor.record?.(entry.record));
     return found instanceof Promise ? found.then(add) : add(found);
   };
   for await (const group of readEntryGroups(source)) {
@@ -114,8 +117,8 @@ class AdjacentRecordPairs {
 }
 
 /** @returns `undefined` when the block is damaged: the reader reports its range */
-function inspect(record: ArchiveRecord): Inspected | Promise<Inspected | undefined> {
-  const found = inspectRecord(record);
+function inspect(record: ArchiveRecord, block?: RecordBlock): Inspected | Promise<Inspected | undefined> {
+  const found = inspectRecord(block === undefined ? record : { ...metadataOf(record), block });
   if (!(found instanceof Promise)) return { record: metadataOf(record), found };
   return found.then(
     (inspected) => ({ record: metadataOf(record), found: inspected }),
@@ -134,7 +137,7 @@ function metadataOf(record: ArchiveRecord): RecordMetadata {
 function emitRow(visitor: CaptureVisitor, item: Inspected, request: Inspected | undefined): void | Promise<void> {
   if (isIndexRecord(item.record) && visitor.isIndexFile !== true) return undefined;
   const row = captureRow(item, request);
-  return row === undefined ? undefined : visitor.row?.(row);
+  return row === undefined ? undefined : visitor.row?.(row, item.record);
 }
 
 const PAIRS: ReadonlySet<string> = new Set([

@@ -2,7 +2,7 @@
  * Compares a file with another that may be its copy without erased pages, record by record. It believes neither file's digests
  * nor anything that their sender says. Runs in one of the worker threads that parse files.
  */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { fieldOf } from "../../model/captures/header-field.ts";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
 import type { AttachedRecord, PageCapture } from "../captures/attached-records.ts";
@@ -13,7 +13,9 @@ import { placeKey } from "../captures/record-place.ts";
 import { surt } from "../captures/surt.ts";
 import type { ArchiveRecord, ByteSource, CaptureRow } from "../warc/index.ts";
 import { type Difference, MAX_ADDED, MAX_ADDRESSES } from "./file-difference.ts";
-import { addRecord, recordsOf, recordsOfPages } from "./rewrite-file.ts";
+import { erasedCaptures } from "./page-scope.ts";
+import { recordsOf } from "./rewrite-file.ts";
+import { digestOf, survey } from "./survey.ts";
 
 const ADDRESS_CHARS = 2_048;
 
@@ -33,7 +35,7 @@ export async function compareFiles(
   known: readonly KnownRecord[] = [],
 ): Promise<Difference> {
   const inCopy = await placesByDigest(copy);
-  const ofPages = new Set([...(await recordsOfPages(original, pages)), ...known.map(placeKey)]);
+  const ofPages = new Set([...(await survey(original, pages.flatMap(erasedCaptures))).ofPages, ...known.map(placeKey)]);
   const [matched, addresses] = [new Set<string>(), new Set<string>()];
   const counts = { keptCaptures: 0, erasedCaptures: 0, lostRecords: 0 };
   for await (const { place, digest, url, isCapture } of digestsOf(original, known, pages)) {
@@ -83,9 +85,12 @@ async function* digestsOf(
   for await (const record of recordsOf(source)) {
     const place = placeKey(record.place);
     const { key = "", isCapture = false } = captures.get(place) ?? {};
-    const hash = createHash("sha256").update(JSON.stringify([record.format, record.version, key]));
-    await addRecord(hash, record);
-    yield { place, digest: hash.digest("base64"), url: addressOf(record, pages.get(place), urls), isCapture };
+    const digest = hash(
+      "sha256",
+      JSON.stringify([record.format, record.version, key, await digestOf(record)]),
+      "base64",
+    );
+    yield { place, digest, url: addressOf(record, pages.get(place), urls), isCapture };
   }
 }
 

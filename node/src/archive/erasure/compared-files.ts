@@ -57,8 +57,8 @@ interface ComparedParts {
   readonly index: Pick<CaptureIndex, "read">;
   readonly edits: Pick<EditService, "get" | "list" | "write">;
   readonly ingest: Pick<IngestService, "listingHooks">;
-  readonly parser: Pick<ArchiveParser, "compare">;
-  readonly recordIds: Pick<RecordIds, "noteErased" | "learn">;
+  readonly parser: Pick<ArchiveParser, "findIds" | "compare">;
+  readonly recordIds: Pick<RecordIds, "attachedIn" | "noteErased" | "learn">;
   readonly stored: Pick<StoredFiles, "check">;
 }
 
@@ -152,7 +152,8 @@ export class ComparedFiles {
     const { hash, size } = original;
     const collection = collectionOf(original.collection);
     await recordIds.learn(collection, signal);
-    const known = await recordIds.noteErased({ collection, hash, size }, pages, signal);
+    const known = await recordIds.attachedIn({ collection, hash }, pages, signal);
+    await recordIds.noteErased({ collection, hash }, pages, await parser.findIds({ hash }, size, signal), known);
     return parser.compare({ original: hash, copy: content, pages, known }, original.size + copy.size, signal);
   }
 

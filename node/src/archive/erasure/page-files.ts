@@ -41,7 +41,7 @@ import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
 interface PageFileParts extends UnreadParts {
   readonly index: Pick<CaptureIndex, "read" | "scan" | "attach">;
   readonly parser: Pick<ArchiveParser, "findPages" | "findAttached" | "rewrite" | "separate">;
-  readonly recordIds: Pick<RecordIds, "learn" | "hide" | "noteErased" | "unattributed">;
+  readonly recordIds: Pick<RecordIds, "learn" | "hide" | "attachedIn" | "noteErased" | "unattributed">;
   readonly blobs: Pick<BlobStore, "checkRoom">;
   readonly integrity: Pick<FileIntegrity, "openToCopy">;
   readonly ingest: Pick<IngestService, "withdrawnFiles">;
@@ -239,36 +239,45 @@ export class PageFiles {
     store: (rewritten: Rewritten, path: string) => Promise<void>,
     signal: AbortSignal,
   ): Promise<void> {
-    const { blobs, stored, parser, incoming } = this.#parts;
-    await blobs.checkRoom(size);
-    // The original is checked against its hash first. Otherwise unnoticed damage would pass into the copy, and no later check
-    // could find it, because the copy's hash is computed from the damaged bytes.
-    if (!(await stored.check(hash, signal, true)))
-      throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
     const hasVersions =
       origin?.kind === "source" || [...(await knownVersions(this.#parts, collection)).values()].includes(hash);
-    const known = await this.#parts.recordIds.noteErased({ collection, hash, size }, pages, signal);
-    const path = join(incoming, `${randomUUID()}.spool`);
-    try {
-      await store(await parser.rewrite({ hash, pages, path, hasVersions, known }, size, signal), path);
-    } finally {
-      await rm(path, { force: true });
-    }
+    await this.#rewrite({ collection, hash, size, hasVersions }, pages, store, signal).catch(async (error: unknown) => {
+      // The check lists the file as damaged, which starts its repair.
+      if (signal.aborted || (await this.#parts.stored.check(hash, signal, true))) throw error;
+      throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+    });
   }
 
-  /** The same for a file that has arrived and is not stored. The caller has checked it against its hash. */
-  async rewriteUnstored<T>(
+  /** The same for a file that has arrived and is not stored. */
+  rewriteUnstored<T>(
     { collection, hash, size, path: source }: FinishedFile & FileName,
     pages: readonly AddressInTime[],
     store: (rewritten: Rewritten, path: string) => Promise<T>,
     signal: AbortSignal,
   ): Promise<T> {
-    const { blobs, parser, incoming } = this.#parts;
+    return this.#rewrite({ collection, hash, size, source, hasVersions: false }, pages, store, signal);
+  }
+
+  async #rewrite<T>(
+    {
+      collection,
+      size,
+      ...file
+    }: FileName & { readonly size: number; readonly source?: string; readonly hasVersions: boolean },
+    pages: readonly AddressInTime[],
+    store: (rewritten: Rewritten, path: string) => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T> {
+    const { blobs, parser, incoming, recordIds } = this.#parts;
     await blobs.checkRoom(size);
-    await this.#parts.recordIds.noteErased({ collection, hash, size, path: source }, pages, signal);
+    const name = { collection, hash: file.hash };
+    const known = await recordIds.attachedIn(name, pages, signal);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
-      return await store(await parser.rewrite({ hash, source, pages, path, hasVersions: false }, size, signal), path);
+      const input = { ...file, pages, path, known: file.source === undefined ? known : [] };
+      const { erased, ...rewritten } = await parser.rewrite(input, size, signal);
+      await recordIds.noteErased(name, pages, erased, known);
+      return await store(rewritten, path);
     } finally {
       await rm(path, { force: true });
     }

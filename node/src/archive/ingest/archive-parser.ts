@@ -15,7 +15,7 @@ import type { ParseResult } from "../catalog/calls.ts";
 import { countSpooled } from "../catalog/capture-spool.ts";
 import type { KnownRecord } from "../erasure/compare-files.ts";
 import type { Difference } from "../erasure/file-difference.ts";
-import type { Rewritten } from "../erasure/rewrite-file.ts";
+import type { RewrittenFile } from "../erasure/rewrite-file.ts";
 import type { LocationSettings } from "../locations/file-locations.ts";
 import type { Place } from "../locations/in-place/place.ts";
 import { StorageError } from "../storage/errors.ts";
@@ -95,7 +95,7 @@ interface CompareInput {
   readonly known: readonly KnownRecord[];
 }
 
-/** Rewriting reads a file, or its copy, this many times. */
+/** Rewriting may take as long as this many parses. */
 const REWRITE_READS = 5;
 
 /** The threads' interface. */
@@ -107,7 +107,7 @@ export type ParseCalls = {
   readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
   readonly findAttached: (hash: string) => Promise<readonly AttachedRecord[]>;
   readonly findIds: (file: FileToRead) => Promise<readonly IdentifiedRecord[]>;
-  readonly rewrite: (input: RewriteInput) => Promise<Rewritten>;
+  readonly rewrite: (input: RewriteInput) => Promise<RewrittenFile>;
   readonly separate: (input: Separation) => Promise<boolean>;
   readonly compare: (input: CompareInput) => Promise<Difference>;
 };
@@ -186,7 +186,7 @@ export class ArchiveParser {
   }
 
   /** See `rewriteFile`. */
-  rewrite(input: RewriteInput, sizeBytes: number, stop: AbortSignal): Promise<Rewritten> {
+  rewrite(input: RewriteInput, sizeBytes: number, stop: AbortSignal): Promise<RewrittenFile> {
     return this.#stored.run("rewrite", input, REWRITE_READS * sizeBytes, stop);
   }
 

@@ -41,6 +41,7 @@ export type {
   HeaderField,
   HttpHead,
   InspectedRecord,
+  RecordBlock,
   RecordPlace,
 } from "./record.ts";
 export { detectCompression, type OpenedRecord, readArchive, readEntryGroups, readRecordAt } from "./record-reader.ts";

@@ -11,7 +11,7 @@ import { unlessAborted, untilAborted } from "../../platform/lifecycle/unless-abo
 import type { Logger } from "../../platform/observability/logging.ts";
 import { background } from "../../platform/scheduling/background.ts";
 import { BackgroundTask } from "../../platform/scheduling/background-task.ts";
-import type { PageCapture } from "../captures/attached-records.ts";
+import type { IdentifiedRecord, PageCapture } from "../captures/attached-records.ts";
 import { placeKey } from "../captures/record-place.ts";
 import { isVisible, scopeOf } from "../catalog/access.ts";
 import type { Attachment } from "../catalog/attachments.ts";
@@ -241,25 +241,34 @@ export class RecordIds extends BackgroundTask {
     return true;
   }
 
-  /**
-   * Writes the ids of the pages' records in a file to the journal. Call it before a copy replaces the file.
-   *
-   * @param file - with a `path` if it is not stored
-   * @returns the file's attached records of the pages, which include its orphans
-   */
-  async noteErased(
-    file: FileName & { readonly size: number; readonly path?: string },
+  /** The file's attached records of the pages, which include its orphans. */
+  async attachedIn(
+    { collection, hash }: FileName,
     pages: readonly AddressInTime[],
     signal: AbortSignal,
   ): Promise<readonly Attachment[]> {
-    const { index, parser, edits } = this.#parts;
-    const { collection, hash, size, path } = file;
-    const attached = await index.read("attachmentsOf", { collection, ranges: pages.flatMap(erasedCaptures) }, signal);
-    const known = new Map(attached.filter((one) => one.hash === hash).map((one) => [placeKey(one), one]));
+    const query = { collection, ranges: pages.flatMap(erasedCaptures) };
+    return (await this.#parts.index.read("attachmentsOf", query, signal)).filter((one) => one.hash === hash);
+  }
+
+  /**
+   * Writes the ids of the pages' records in a file to the journal. Call it before a copy replaces the file.
+   *
+   * @param attached - from `attachedIn`
+   */
+  async noteErased(
+    file: FileName,
+    pages: readonly AddressInTime[],
+    records: readonly IdentifiedRecord[],
+    attached: readonly Attachment[],
+  ): Promise<void> {
+    const { edits } = this.#parts;
+    const { collection } = file;
+    const known = new Map(attached.map((one) => [placeKey(one), one]));
     const scope = scopeWithout(pages);
     const parts: RecordId[][] = [[]];
     let chars = 0;
-    for (const record of await parser.findIds(path === undefined ? { hash } : { path }, size, signal)) {
+    for (const record of records) {
       const page = known.get(placeKey(record))?.page ?? record.pages.find((one) => !isVisible(scope, one));
       if (page === undefined) continue;
       if (chars > EDIT_CHARS * parts.length) parts.push([]);
@@ -272,7 +281,6 @@ export class RecordIds extends BackgroundTask {
       const isWritten = JSON.stringify((await edits.get(ERASED_IDS, key))?.value) === JSON.stringify(value);
       if (!isWritten) await edits.write({ kind: ERASED_IDS, key, value, collection, author: "" });
     }
-    return [...known.values()];
   }
 
   /**

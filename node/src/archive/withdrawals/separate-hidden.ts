@@ -3,7 +3,8 @@
  * hidden page, so one such page would keep a whole crawl from the other holders. Runs in a thread that parses files.
  */
 import { placeKey } from "../captures/record-place.ts";
-import { recordsIn, recordsOf, writeWithout } from "../erasure/rewrite-file.ts";
+import { writeWithout } from "../erasure/rewrite-file.ts";
+import { survey } from "../erasure/survey.ts";
 import { openFileSource } from "../warc/index.ts";
 import type { HiddenCaptures } from "./hidden-captures.ts";
 
@@ -18,17 +19,10 @@ export interface Separation {
 /** The same file and ranges always give the same bytes. @returns false if a part would have no page, so that none was written */
 export async function separateHidden({ path, ranges, shown, hidden }: Separation): Promise<boolean> {
   await using source = await openFileSource(path);
-  const hiddenKeys = await recordsIn(source, ranges);
-  if (hiddenKeys.size === 0) return false;
-  const shownKeys = new Set<string>();
-  let hasShown = false;
-  for await (const { place, type } of recordsOf(source)) {
-    if (hiddenKeys.has(placeKey(place))) continue;
-    shownKeys.add(placeKey(place));
-    hasShown ||= type !== "warcinfo";
-  }
-  if (!hasShown) return false;
-  await writeWithout(source, hiddenKeys, shown);
-  await writeWithout(source, shownKeys, hidden);
+  const { records, ofPages } = await survey(source, ranges);
+  const others = records.filter((record) => !ofPages.has(placeKey(record)));
+  if (ofPages.size === 0 || others.every(({ isInfo }) => isInfo)) return false;
+  await writeWithout(source, records, ofPages, shown);
+  await writeWithout(source, records, new Set(others.map(placeKey)), hidden);
   return true;
 }
