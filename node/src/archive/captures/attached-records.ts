@@ -195,20 +195,9 @@ export async function attachedRecordsOf(source: ByteSource): Promise<readonly At
   return attached.resolve(source);
 }
 
-/** The record with its own page, if it has an id. */
-export function identified(record: Head): IdentifiedRecord | undefined {
-  const { targetUri = "", date, place } = record;
-  const [id, page] = [idOf(record), pageAt(targetUri, date)];
-  return id ? { offset: place.offset, skip: place.skip, id: shortId(id), pages: page ? [page] : [] } : undefined;
-}
-
-/** Adds the pages to which the records are attached. */
-export function withAttached(
-  records: readonly IdentifiedRecord[],
-  attached: readonly AttachedRecord[],
-): readonly IdentifiedRecord[] {
-  const others = new Map(attached.map((one) => [placeKey(one), one.pages]));
-  return records.map((one) => ({ ...one, pages: [...one.pages, ...(others.get(placeKey(one)) ?? [])] }));
+export function shortIdOf(record: Head): string | undefined {
+  const id = idOf(record);
+  return id ? shortId(id) : undefined;
 }
 
 /** Every record of the file that has an id. */
@@ -218,8 +207,10 @@ export async function identifiedRecordsOf(source: ByteSource): Promise<readonly 
   for await (const entry of readArchive(source)) {
     if (entry.kind === "damage") continue;
     attached.add(entry.record);
-    const record = identified(entry.record);
-    if (record) records.push(record);
+    const { targetUri = "", date, place } = entry.record;
+    const [id, page] = [shortIdOf(entry.record), pageAt(targetUri, date)];
+    if (id) records.push({ offset: place.offset, skip: place.skip, id, pages: page ? [page] : [] });
   }
-  return withAttached(records, await attached.resolve(source));
+  const others = new Map((await attached.resolve(source)).map((one) => [placeKey(one), one.pages]));
+  return records.map((one) => ({ ...one, pages: [...one.pages, ...(others.get(placeKey(one)) ?? [])] }));
 }

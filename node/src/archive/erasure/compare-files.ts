@@ -35,7 +35,10 @@ export async function compareFiles(
   known: readonly KnownRecord[] = [],
 ): Promise<Difference> {
   const inCopy = await placesByDigest(copy);
-  const ofPages = new Set([...(await survey(original, pages.flatMap(erasedCaptures))).ofPages, ...known.map(placeKey)]);
+  const ofPages = new Set([
+    ...(await survey(original, pages.flatMap(erasedCaptures))).ofPages.keys(),
+    ...known.map(placeKey),
+  ]);
   const [matched, addresses] = [new Set<string>(), new Set<string>()];
   const counts = { keptCaptures: 0, erasedCaptures: 0, lostRecords: 0 };
   for await (const { place, digest, url, isCapture } of digestsOf(original, known, pages)) {

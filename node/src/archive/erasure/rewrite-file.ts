@@ -6,12 +6,7 @@
 import { createHash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { AddressInTime } from "../../model/takedowns/address-in-time.ts";
-import {
-  type AttachedRecord,
-  type IdentifiedRecord,
-  type PageCapture,
-  withAttached,
-} from "../captures/attached-records.ts";
+import type { AttachedRecord, IdentifiedRecord, PageCapture } from "../captures/attached-records.ts";
 import { readCaptures } from "../captures/read-captures.ts";
 import { placeKey } from "../captures/record-place.ts";
 import { isVisible } from "../catalog/access.ts";
@@ -70,13 +65,13 @@ export async function rewriteFile(
   known: readonly Omit<AttachedRecord, "pages">[] = [],
 ): Promise<RewrittenFile> {
   if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
-  const { records, ofPages, identified, attached } = await survey(source, pages.flatMap(erasedCaptures));
-  const omitted = ofPages.union(new Set(known.map(placeKey)));
+  const { records, ofPages } = await survey(source, pages.flatMap(erasedCaptures));
+  const omitted = new Set([...ofPages.keys(), ...known.map(placeKey)]);
   if (omitted.size === 0) throw failure("it lacks the captures that the index lists");
-  const erased = withAttached(
-    identified.filter((one) => omitted.has(placeKey(one))),
-    attached,
-  );
+  const erased = records.flatMap(({ offset, skip, id }) => {
+    const key = placeKey({ offset, skip });
+    return id !== undefined && omitted.has(key) ? { offset, skip, id, pages: [ofPages.get(key) ?? []].flat() } : [];
+  });
   if (records.length === omitted.size) return { records: omitted.size, erased };
   return { records: omitted.size, erased, copy: await writeWithout(source, records, omitted, path, hasVersions) };
 }
@@ -89,7 +84,11 @@ export async function writeWithout(
   path: string,
   hasVersions = false,
 ): Promise<NonNullable<Rewritten["copy"]>> {
-  const marked = records.map((record) => ({ ...record, isOmitted: omitted.has(placeKey(record)) }));
+  const marked = records.map(({ offset, skip }) => ({
+    offset,
+    skip,
+    isOmitted: omitted.has(placeKey({ offset, skip })),
+  }));
   const hash = createHash("sha256");
   await using file = await open(path, "wx");
   for await (const chunk of withoutRecords(source, marked, hasVersions && marked.at(-1)?.isOmitted === true)) {
@@ -99,7 +98,7 @@ export async function writeWithout(
   await file.sync();
 
   await using copy = await openFileSource(path);
-  const kept = marked.values().filter(({ isOmitted }) => !isOmitted);
+  const kept = records.values().filter((record) => !omitted.has(placeKey(record)));
   let isSame = true;
   for await (const record of recordsOf(copy)) isSame &&= (await digestOf(record)) === kept.next().value?.digest;
   if (!isSame || kept.next().done !== true) throw failure("the copy differs in other records");

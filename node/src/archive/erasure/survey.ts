@@ -5,7 +5,7 @@
 
 import { createHash } from "node:crypto";
 import type { RecordMetadata } from "../captures/archive-report.ts";
-import { type AttachedRecord, type IdentifiedRecord, identified } from "../captures/attached-records.ts";
+import { type AttachedRecord, type PageCapture, shortIdOf } from "../captures/attached-records.ts";
 import { type CaptureVisitor, readCaptures } from "../captures/read-captures.ts";
 import { NO_TIMESTAMP, recordTimestamp } from "../captures/record-date.ts";
 import { placeKey } from "../captures/record-place.ts";
@@ -18,6 +18,8 @@ import { scopeHiding } from "./page-scope.ts";
 
 export interface SurveyedRecord extends Pick<RecordPlace, "offset" | "skip"> {
   readonly isInfo: boolean;
+  /** A `shortId`. */
+  readonly id: string | undefined;
   /** Of its headers and its content. */
   readonly digest: string;
 }
@@ -25,11 +27,8 @@ export interface SurveyedRecord extends Pick<RecordPlace, "offset" | "skip"> {
 export interface Survey {
   /** In stored order. */
   readonly records: readonly SurveyedRecord[];
-  /** The `placeKey`s of the records of the pages. */
-  readonly ofPages: ReadonlySet<string>;
-  /** Without the pages of `attached`. */
-  readonly identified: readonly IdentifiedRecord[];
-  readonly attached: readonly AttachedRecord[];
+  /** The records of the pages by their `placeKey`s, each with its page. */
+  readonly ofPages: ReadonlyMap<string, PageCapture>;
 }
 
 /** The WARC headers that link the records of one HTTP exchange, such as a request and its response, by their record ids. */
@@ -41,16 +40,15 @@ export const damageAt = ({ offset, reason }: DamagedRange): ErasureError =>
 
 /** @throws {ErasureError} `REWRITE_FAILED` if the file is damaged */
 export async function survey(source: ByteSource, ranges: readonly HiddenCaptures[]): Promise<Survey> {
-  const [records, ids]: [SurveyedRecord[], IdentifiedRecord[]] = [[], []];
+  const records: SurveyedRecord[] = [];
   const pages = new PageRecords(ranges);
   let attached: readonly AttachedRecord[] = [];
   const visitor: CaptureVisitor = {
     record: (record) => {
       const { offset, skip } = record.place;
-      const withId = identified(record);
-      if (withId) ids.push(withId);
+      const [id, isInfo] = [shortIdOf(record), record.type === "warcinfo"];
       pages.add(record);
-      return digested(record, (digest) => records.push({ offset, skip, isInfo: record.type === "warcinfo", digest }));
+      return digested(record, (digest) => records.push({ offset, skip, id, isInfo, digest }));
     },
     row: (row, record) => pages.addCapture(row, record),
     attached: (found) => {
@@ -59,7 +57,7 @@ export async function survey(source: ByteSource, ranges: readonly HiddenCaptures
   };
   const [damage] = (await readCaptures(source, visitor)).damaged;
   if (damage !== undefined) throw damageAt(damage);
-  return { records, ofPages: pages.keys(attached), identified: ids, attached };
+  return { records, ofPages: pages.result(attached) };
 }
 
 /** @param done - called when the block has been read */
@@ -98,11 +96,11 @@ const linksOf = ({ headers, targetUri }: RecordMetadata): readonly string[] =>
 class PageRecords {
   readonly #scope: AccessScope;
   readonly #atAnyTime: AccessScope;
-  readonly #captures: string[] = [];
-  /** Whether the capture with a link is hidden. */
-  readonly #byLink = new Map<string, boolean>();
+  readonly #captures = new Map<string, PageCapture>();
+  /** The capture with a link, or false if it is not hidden. */
+  readonly #byLink = new Map<string, PageCapture | false>();
   /** The records at the addresses of the pages that are no captures. */
-  readonly #others = new Map<string, { readonly links: readonly string[]; readonly isHidden: boolean }>();
+  readonly #others = new Map<string, { readonly links: readonly string[]; readonly own: PageCapture | false }>();
 
   constructor(ranges: readonly HiddenCaptures[]) {
     this.#scope = scopeHiding(ranges);
@@ -110,26 +108,32 @@ class PageRecords {
   }
 
   add(record: ArchiveRecord): void {
-    if (hides(this.#atAnyTime, record))
-      this.#others.set(placeKey(record.place), { links: linksOf(record), isHidden: hides(this.#scope, record) });
+    const { type, targetUri: url, date = "", place } = record;
+    if (url === undefined || type === "warcinfo" || type === "arc_header") return;
+    const seen = { url, urlkey: surt(url), timestamp: recordTimestamp(date) ?? NO_TIMESTAMP };
+    if (isVisible(this.#atAnyTime, seen)) return;
+    this.#others.set(placeKey(place), { links: linksOf(record), own: !isVisible(this.#scope, seen) && seen });
   }
 
   addCapture(row: CaptureRow, record: RecordMetadata): void {
-    const [key, isHidden] = [placeKey(row.place), !isVisible(this.#scope, row)];
-    if (isHidden) this.#captures.push(key);
-    if (this.#others.delete(key) || isHidden) for (const link of linksOf(record)) this.#byLink.set(link, isHidden);
+    const [key, page] = [placeKey(row.place), !isVisible(this.#scope, row) && pageOf(row)];
+    if (page) this.#captures.set(key, page);
+    if (this.#others.delete(key) || page) for (const link of linksOf(record)) this.#byLink.set(link, page);
   }
 
-  keys(attached: readonly AttachedRecord[]): ReadonlySet<string> {
-    const keys = new Set(this.#captures);
-    for (const one of attached) if (one.pages.some((page) => !isVisible(this.#scope, page))) keys.add(placeKey(one));
-    for (const [key, { links, isHidden }] of this.#others)
-      if (links.map((link) => this.#byLink.get(link)).find((goes) => goes !== undefined) ?? isHidden) keys.add(key);
-    return keys;
+  result(attached: readonly AttachedRecord[]): ReadonlyMap<string, PageCapture> {
+    const found = new Map(this.#captures);
+    for (const [key, { links, own }] of this.#others) {
+      const page = links.map((link) => this.#byLink.get(link)).find((one) => one !== undefined) ?? own;
+      if (page) found.set(key, page);
+    }
+    for (const one of attached) {
+      const page = one.pages.find((each) => !isVisible(this.#scope, each));
+      if (page) found.set(placeKey(one), page);
+    }
+    return found;
   }
 }
 
-function hides(scope: AccessScope, { type, targetUri: url, date = "" }: ArchiveRecord): boolean {
-  if (url === undefined || type === "warcinfo" || type === "arc_header") return false;
-  return !isVisible(scope, { url, urlkey: surt(url), timestamp: recordTimestamp(date) ?? NO_TIMESTAMP });
-}
+/** The key of a posted form has its body too. */
+const pageOf = ({ url, timestamp }: CaptureRow): PageCapture => ({ urlkey: surt(url), timestamp });

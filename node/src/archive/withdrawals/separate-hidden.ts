@@ -22,7 +22,7 @@ export async function separateHidden({ path, ranges, shown, hidden }: Separation
   const { records, ofPages } = await survey(source, ranges);
   const others = records.filter((record) => !ofPages.has(placeKey(record)));
   if (ofPages.size === 0 || others.every(({ isInfo }) => isInfo)) return false;
-  await writeWithout(source, records, ofPages, shown);
+  await writeWithout(source, records, new Set(ofPages.keys()), shown);
   await writeWithout(source, records, new Set(others.map(placeKey)), hidden);
   return true;
 }
