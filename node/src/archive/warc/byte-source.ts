@@ -108,6 +108,12 @@ export class SourceWindow {
     return this.#bytes.subarray(from, from + length);
   }
 
+  /** For streams: it copies what is held, and does not move the window. */
+  async read(position: number, length: number): Promise<Uint8Array> {
+    const held = this.held(position, length);
+    return held.length > 0 ? held.slice() : this.source.read(position, length);
+  }
+
   /** `length` bytes from `position` on, fewer only at the end of the source. */
   async view(position: number, length: number): Promise<Uint8Array> {
     const wanted = Math.max(0, Math.min(length, this.size - position));

@@ -89,7 +89,7 @@ function streamMember(window: SourceWindow, offset: number, head: number): Membe
   const member = { length: 0, read: 0 };
   async function* chunks(): AsyncGenerator<Uint8Array> {
     const engine = createInflateRaw({ chunkSize: STREAM_BYTES });
-    const input = Readable.from(chunksFrom(window.source, offset + head), { objectMode: true, highWaterMark: 1 });
+    const input = Readable.from(chunksFrom(window, offset + head), { objectMode: true, highWaterMark: 1 });
     input.on("error", (error) => engine.destroy(error));
     let crc = 0;
     let decoded = 0;

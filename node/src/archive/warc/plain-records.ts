@@ -98,7 +98,7 @@ async function movedTo(position: number, stream: DecodedStream, window: SourceWi
 }
 
 function streamFrom(window: SourceWindow, position: number): DecodedStream {
-  return DecodedStream.ofChunks(chunksFrom(window.source, position), position);
+  return DecodedStream.ofChunks(chunksFrom(window, position), position);
 }
 
 function damage(offset: number, length: number, reason: string, lost: { readonly uri?: string } = {}): ArchiveEntry {

@@ -139,7 +139,7 @@ function streamFrame(
 
 async function* frameChunks(window: SourceWindow, offset: number): AsyncGenerator<Uint8Array> {
   const bounds = new FrameBounds();
-  for await (const chunk of chunksFrom(window.source, offset)) {
+  for await (const chunk of chunksFrom(window, offset)) {
     yield bounds.take(chunk);
     if (bounds.isEnded) return;
   }
