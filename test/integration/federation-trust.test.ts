@@ -226,6 +226,12 @@ test("a peer whose CA is missing is not admitted, and has an entry that older no
   expect(vouched.peerAuthorities).toEqual([ca.trim()]);
   expect(vouched.conditional?.[0]?.authorities).toHaveLength(1);
   expect(vouched.authorities).toHaveLength(1);
+  await world.reason("alpha", "TrustSynced", "Synced");
+  await waitUntil(
+    "the pods to enforce it",
+    async () => (await trustStatus())?.observedSequence === vouched.sequence,
+    SOON,
+  );
   const writes = await world.quiet();
   await operator.restart();
   expect(await world.quiet()).toBe(writes);

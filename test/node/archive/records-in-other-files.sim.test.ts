@@ -411,6 +411,24 @@ test("the doubt that an erased file casts after a rebuild ends when the other fi
   expect((await owner.api.get("/api/v1/status")).text).not.toContain("records-in-doubt");
 });
 
+test("a file that could not be read in that search is tried again", async () => {
+  await using stack = new AsyncDisposableStack();
+  const [cv, other] = [gzipEach([response(`${BOB}/cv`, "cv")]), gzipEach([response(`${BOB}/old`, "old")])];
+  const owner = await start(stack, pages, meta, cv, other);
+  await owner.place.ask("withdraw-page", { collection, address: `${BOB}/cv`, reason: "asked" });
+  await owner.place.command("withdraw", sha256Of(other), "--erase", "--collection", collection);
+  const findIds = Reflect.get(ArchiveParser.prototype, "findIds");
+  using reads = vi.spyOn(ArchiveParser.prototype, "findIds").mockImplementation(function (this: unknown, ...input) {
+    return input[0] === sha256Of(pages) ? Promise.reject(new Error("no answer")) : findIds.apply(this, input);
+  });
+  await rebuild(owner);
+  await world.pass("1m");
+  expect(await listed(owner)).toBe(NONE);
+  reads.mockRestore();
+  await world.pass("12m");
+  expect(await listed(owner)).toBe(ALL);
+});
+
 test("any number of conversions leave the search while they are in doubt", async () => {
   await using stack = new AsyncDisposableStack();
   const others = Array.from({ length: 10_001 }, (_, at) => text(`a${at}`, "x", { "WARC-Refers-To": id("bob") }));
@@ -418,12 +436,17 @@ test("any number of conversions leave the search while they are in doubt", async
     text("bob", KEPT, { "WARC-Refers-To": id("bob") }),
     text("zann", SECRET, { "WARC-Refers-To": id("ann") }),
   ];
-  const owner = await start(stack, pages, Buffer.concat([...others, ...last]));
+  const owner = await start(
+    stack,
+    pages,
+    Buffer.concat([...others, ...last]),
+    response("https://texts.example/m", "m"),
+  );
   await owner.until("the text", () => found(owner, SECRET));
   using _reads = slowReads(60_000);
   await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
   expect([await found(owner, SECRET), await inCalendar(owner, "zann")]).toEqual([false, false]);
-  expect((await read(owner, `/town/2024id_/${BOB}`)).status).toBe(200);
+  expect((await read(owner, "/town/2024id_/https://texts.example/m")).status).toBe(200);
   await world.pass("2m");
   expect([await found(owner, SECRET), await found(owner, KEPT)]).toEqual([false, true]);
 });

@@ -151,8 +151,11 @@ export interface RecordIdReads {
     readonly collection: string;
     readonly hashes: readonly string[];
   }) => readonly UnidentifiedFile[];
-  /** Some of the collection's present files whose ids are not stored. */
-  readonly nextUnidentified: (collection: string) => readonly Required<UnidentifiedFile>[];
+  /** The collection's first present file after this sequence whose ids are not stored. */
+  readonly nextUnidentified: (input: {
+    readonly collection: string;
+    readonly after: number;
+  }) => (Required<UnidentifiedFile> & { readonly sequence: number }) | undefined;
   /** The former files of a collection whose captures are unknown, as they are after a restore or a rebuild. */
   readonly forgottenFiles: (collection: string) => readonly string[];
   readonly orphansIn: (file: FileName) => readonly Pick<AttachedRecord, "offset" | "skip">[];
@@ -163,8 +166,9 @@ export interface RecordIdReads {
 const UNIDENTIFIED = `SELECT value AS hash, (SELECT size FROM blobs WHERE hash = value) AS size FROM json_each(:hashes)
   WHERE NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = value)
     AND (size IS NOT NULL OR NOT EXISTS (SELECT 1 FROM former_files WHERE hash = value AND successor IS NOT NULL))`;
-const NEXT_UNIDENTIFIED = `SELECT hash, size FROM blobs b WHERE collection = (SELECT id FROM collections WHERE name = :collection)
-  AND NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = b.hash) LIMIT 100`;
+const NEXT_UNIDENTIFIED = `SELECT hash, size, sequence FROM blobs b
+  WHERE collection = (SELECT id FROM collections WHERE name = :collection) AND sequence > :after
+    AND NOT EXISTS (SELECT 1 FROM identified_files WHERE collection = :collection AND hash = b.hash) ORDER BY sequence LIMIT 1`;
 const ANY_DOUBTED = `SELECT 1 FROM blobs b CROSS JOIN orphans o ON o.blob = b.sequence
   WHERE b.collection = (SELECT id FROM collections WHERE name = ?) AND NOT ${IS_TEXT_FILE} AND ${IN_DOUBT} LIMIT 1`;
 const FORGOTTEN = `SELECT hash FROM withdrawn WHERE collection = (SELECT id FROM collections WHERE name = ?)
@@ -181,10 +185,10 @@ export function recordIdReads(database: DatabaseSync): RecordIdReads {
       prepared(database, UNIDENTIFIED)
         .all({ collection, hashes: JSON.stringify(hashes) })
         .map(({ hash, size }) => ({ hash: String(hash), ...(size !== null && { size: Number(size) }) })),
-    nextUnidentified: (collection) =>
+    nextUnidentified: (input) =>
       prepared(database, NEXT_UNIDENTIFIED)
-        .all({ collection })
-        .map(({ hash, size }) => ({ hash: String(hash), size: Number(size) })),
+        .all(input)
+        .map(({ hash, size, sequence }) => ({ hash: String(hash), size: Number(size), sequence: Number(sequence) }))[0],
     forgottenFiles: (collection) =>
       prepared(database, FORGOTTEN)
         .all(collection)

@@ -153,7 +153,7 @@ export class ComparedFiles {
     const collection = collectionOf(original.collection);
     await recordIds.learn(collection, signal);
     const known = await recordIds.attachedIn({ collection, hash }, pages, signal);
-    await recordIds.noteErased({ collection, hash }, pages, await parser.findIds({ hash }, size, signal), known);
+    await recordIds.noteErased({ collection, hash }, pages, await parser.findIds(hash, size, signal), known);
     return parser.compare({ original: hash, copy: content, pages, known }, original.size + copy.size, signal);
   }
 

@@ -241,11 +241,7 @@ export class PageFiles {
   ): Promise<void> {
     const hasVersions =
       origin?.kind === "source" || [...(await knownVersions(this.#parts, collection)).values()].includes(hash);
-    await this.#rewrite({ collection, hash, size, hasVersions }, pages, store, signal).catch(async (error: unknown) => {
-      // The check lists the file as damaged, which starts its repair.
-      if (signal.aborted || (await this.#parts.stored.check(hash, signal, true))) throw error;
-      throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
-    });
+    await this.#rewrite({ collection, hash, size, hasVersions }, pages, store, signal);
   }
 
   /** The same for a file that has arrived and is not stored. */
@@ -268,14 +264,18 @@ export class PageFiles {
     store: (rewritten: Rewritten, path: string) => Promise<T>,
     signal: AbortSignal,
   ): Promise<T> {
-    const { blobs, parser, incoming, recordIds } = this.#parts;
+    const { blobs, parser, incoming, recordIds, stored } = this.#parts;
     await blobs.checkRoom(size);
     const name = { collection, hash: file.hash };
     const known = await recordIds.attachedIn(name, pages, signal);
     const path = join(incoming, `${randomUUID()}.spool`);
     try {
       const input = { ...file, pages, path, known: file.source === undefined ? known : [] };
-      const { erased, ...rewritten } = await parser.rewrite(input, size, signal);
+      const { erased, ...rewritten } = await parser.rewrite(input, size, signal).catch(async (error: unknown) => {
+        // The check lists a stored file as damaged, which starts its repair.
+        if (signal.aborted || file.source !== undefined || (await stored.check(file.hash, signal, true))) throw error;
+        throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+      });
       await recordIds.noteErased(name, pages, erased, known);
       return await store(rewritten, path);
     } finally {

@@ -106,7 +106,7 @@ export type ParseCalls = {
   readonly hash: (input: PlaceInput) => Promise<FileHashes>;
   readonly findPages: (input: PagesInput) => Promise<readonly boolean[]>;
   readonly findAttached: (hash: string) => Promise<readonly AttachedRecord[]>;
-  readonly findIds: (file: FileToRead) => Promise<readonly IdentifiedRecord[]>;
+  readonly findIds: (hash: string) => Promise<readonly IdentifiedRecord[]>;
   readonly rewrite: (input: RewriteInput) => Promise<RewrittenFile>;
   readonly separate: (input: Separation) => Promise<boolean>;
   readonly compare: (input: CompareInput) => Promise<Difference>;
@@ -181,8 +181,8 @@ export class ArchiveParser {
   }
 
   /** It may read the file twice. */
-  findIds(file: FileToRead, sizeBytes: number, stop: AbortSignal): Promise<readonly IdentifiedRecord[]> {
-    return this.#stored.run("findIds", file, 2 * sizeBytes, stop);
+  findIds(hash: string, sizeBytes: number, stop: AbortSignal): Promise<readonly IdentifiedRecord[]> {
+    return this.#stored.run("findIds", hash, 2 * sizeBytes, stop);
   }
 
   /** See `rewriteFile`. */

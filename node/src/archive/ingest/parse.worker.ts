@@ -109,8 +109,8 @@ export const main = await threadMain((options: LocationSettings) => {
       await using source = await files.open(hash);
       return await attachedRecordsOf(source);
     },
-    findIds: async (file) => {
-      await using source = await ("hash" in file ? files.open(file.hash) : openFileSource(file.path));
+    findIds: async (hash) => {
+      await using source = await files.open(hash);
       return await identifiedRecordsOf(source);
     },
     rewrite: async ({ hash, source: unstored, pages, path, hasVersions, known }) => {

@@ -8,7 +8,7 @@ import type { CollectionConfig } from "../../contract/settings/collections.ts";
 import { scopeOf } from "../catalog/access.ts";
 import type { CaptureIndex } from "../catalog/capture-index.ts";
 import type { HiddenConversion } from "../catalog/conversions.ts";
-import { type HiddenCaptures, type Hiding, hidingOf } from "./hidden-captures.ts";
+import { type HiddenCaptures, type Hiding, hidingOf, rangeOf } from "./hidden-captures.ts";
 import type { WithdrawnPages } from "./withdrawn-pages.ts";
 
 interface ConversionParts {
@@ -57,7 +57,7 @@ export class HiddenConversions {
     );
     found.made = {
       from,
-      hiding: hidingOf([...(withdrawn?.ranges() ?? []), ...hidden.map(({ range }) => range)]),
+      hiding: hidingOf([...(withdrawn?.ranges() ?? []), ...hidden.map(({ capture }) => rangeOf(capture))]),
     };
     return found.made.hiding;
   }

@@ -80,7 +80,7 @@ export class RecordIds extends BackgroundTask {
   /** Why orphans stay hidden. */
   get causes(): readonly string[] {
     return [
-      ...Array.from(this.#failed, (name) => `${name}: a file with a hidden page cannot be read`),
+      ...Array.from(this.#failed, (name) => `${name}: a file that may have their page cannot be read`),
       ...Array.from(this.#incomplete, (name) => `${name}: a file that may have a hidden page is missing`),
     ];
   }
@@ -126,11 +126,16 @@ export class RecordIds extends BackgroundTask {
     else this.#failed.add(collection);
   }
 
-  /** Each file that is read starts another pass, which calls this again. */
+  /** Reads the collection's other files, until no orphan is in doubt. */
   async #findOtherPages(collection: string, signal: AbortSignal): Promise<void> {
-    if (!this.#incomplete.has(collection)) return;
-    for (const { hash, size } of await this.#parts.index.read("nextUnidentified", collection, signal))
-      await unlessAborted(this.#identifyOnce({ collection, hash }, size), signal);
+    const { index } = this.#parts;
+    for (let after = 0; this.#incomplete.has(collection) && (await index.read("hasDoubted", collection, signal));) {
+      const file = await index.read("nextUnidentified", { collection, after }, signal);
+      if (file === undefined) return;
+      const isRead = await unlessAborted(this.#identifyOnce({ collection, hash: file.hash }, file.size), signal);
+      if (!isRead) this.#failed.add(collection);
+      after = file.sequence;
+    }
   }
 
   /** Returns once the orphans of hidden pages are hidden, by a short read or else by doubt. */
@@ -227,7 +232,7 @@ export class RecordIds extends BackgroundTask {
     if (performance.now() < (this.#retryAtMs.get(hash) ?? 0)) return false;
     // Another caller may have read it since the list was made.
     if ((await index.read("unidentified", { collection, hashes: [hash] }, signal)).length === 0) return true;
-    const records = await parser.findIds({ hash }, size, signal).catch((err: unknown) => {
+    const records = await parser.findIds(hash, size, signal).catch((err: unknown) => {
       signal.throwIfAborted();
       logger.warn({ err, collection, hash }, "cannot read the record ids of a file with a withdrawn page; will retry");
       this.#retryAtMs.set(hash, performance.now() + 10 * RETRY_MS);

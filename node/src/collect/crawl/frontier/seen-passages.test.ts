@@ -33,6 +33,7 @@ test.each([
   ["other results in a row", table("Ann finished in 40 s"), table("Ann finished in 41 s"), true],
   ["other seconds in a text", "<p>Boil for 40 seconds", "<p>Boil for 50 seconds", true],
   ["its own order as a file", '<a href="t.csv?by=x&sort=a">CSV</a>', '<a href="t.csv?by=x&sort=b">CSV</a>', false],
+  ["a footer in a row", table("Page generated in 0.031 seconds"), table("Page generated in 12 ms"), false],
   ["a clock in a row", table("Now,14:05:09"), table("Now,14:05:10"), false],
   [
     "a token in base64",

@@ -32,8 +32,9 @@ const DIGIT = /\d/;
 const AGE = /\b\d{1,3} (?:second|minute|hour)s? ago/gi;
 /** An age only in an element that states its time, as trackers write it. Elsewhere it is a measurement. */
 const SECONDS = /\b\d\d? seconds?\b(?: ago)?/gi;
-/** How long the request took. */
+/** How long the request took. In a row, only with a word of `FOOTER`. */
 const DURATION = /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/gi;
+const FOOTER = /\b(?:page|generated|rendered|executed|served|quer(?:y|ies))\b/i;
 const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;
 /** Time zones differ by multiples of it. */
 const ZONE_SECONDS = 900;
@@ -65,12 +66,12 @@ function isNow(time: string, now: Date | undefined): boolean {
   return (Math.floor(now.getTime() / 1_000) + SKEW_SECONDS - 60 * minutes - seconds) % ZONE_SECONDS <= 2 * SKEW_SECONDS;
 }
 
-/** Several times are a timetable. In a table row, tokens and durations are data too, and so is any time but the present one. */
+/** Several times are a timetable. In a table row, tokens are data too, and so is any time but the present one. */
 function withoutVolatile(text: string, isRow: boolean, now: Date | undefined): string {
   const [time = "", second] = text.match(TIME) ?? [];
   const isClock = isRow ? isNow(time, now) : second === undefined;
   const timeless = (isClock ? text.replace(time, "") : text).replace(AGE, "");
-  if (isRow) return timeless;
+  if (isRow) return FOOTER.test(text) ? timeless.replace(DURATION, "") : timeless;
   return timeless
     .replace(DURATION, "")
     .replace(EPOCH, "")
