@@ -354,6 +354,18 @@ test.for([
   expect(await shown()).toEqual([true, true, true]);
 });
 
+test("such a conversion leaves the results of a peer too", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner, peer } = await MirrorArchive.startAll(stack, "owner", "peer");
+  await owner.declare({ name: collection });
+  for (const file of [pages, text("ann", SECRET, { "WARC-Refers-To": id("ann") })])
+    await owner.api.upload(file, collection);
+  const isFound = async () => (await peer.api.get(`/api/v1/search?q=${SECRET}`)).text.includes("texts.example/");
+  await peer.until("the text", isFound);
+  await owner.place.ask("withdraw-page", { collection, address: ANN, reason: "asked" });
+  expect(await isFound()).toBe(false);
+});
+
 test("such a conversion is hidden when its upload is acknowledged", async () => {
   await using stack = new AsyncDisposableStack();
   const owner = await start(stack, pages);
