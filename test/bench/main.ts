@@ -23,6 +23,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "operator-at-rest": () => import("./operator-at-rest.ts"),
   warc: () => import("./warc.ts"),
   indexing: () => import("./indexing.ts"),
+  exports: () => import("./exports.ts"),
   pdf: () => import("./pdf.ts"),
   ingest: () => import("./ingest.ts"),
   "first-load": () => import("./first-load.ts"),

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { pythonEnv } from "../../interop/python-env.ts";
 import type { Indexed } from "./workloads.ts";
 
-const PINS = ["fastwarc==2.1.0", "resiliparse==2.1.0", "tantivy==0.27.0"];
+export const PINS = ["fastwarc==2.1.0", "resiliparse==2.1.0", "tantivy==0.27.0"];
 const PROGRAM = join(import.meta.dirname, "library-chain.py");
 
 export const CHAIN_NAME = PINS.join(", ").replaceAll("==", " ");

@@ -1,5 +1,5 @@
 /** Lets a new node load a folder whose files stay in place, like the chain's. */
-import { inPlaceNode } from "../../testkit/nodes/in-place-node.ts";
+import { type InPlaceNode, inPlaceNode } from "../../testkit/nodes/in-place-node.ts";
 import { waitUntil } from "../../testkit/wait-until.ts";
 import { processorMs } from "../processes.ts";
 import type { Indexed } from "./workloads.ts";
@@ -12,9 +12,16 @@ export interface NodeIndexed extends Indexed {
   readonly catalogSeconds: number;
 }
 
-/** Counts all threads, from adding the folder until its last file is searchable. */
 export async function indexWithNode(folder: string, queries: readonly string[]): Promise<NodeIndexed> {
   await using node = await inPlaceNode({ allowInBrowser: { folders: [folder] } });
+  const loaded = await loadFolder(node, folder);
+  const found: (readonly string[])[] = [];
+  for (const query of queries) found.push(await node.archive.search(query));
+  return { ...loaded, found };
+}
+
+/** Counts all threads, from adding the folder until its last file is searchable. */
+export async function loadFolder(node: InPlaceNode, folder: string): Promise<Omit<NodeIndexed, "found">> {
   const beforeMs = await processorMs(node.pid);
   const usedSeconds = async (): Promise<number> => ((await processorMs(node.pid)) - beforeMs) / 1_000;
   const source = { collection: "default", inPlace: true, from: { folder } };
@@ -28,7 +35,5 @@ export async function indexWithNode(folder: string, queries: readonly string[]):
     await waitUntil("the full text", async () => (await node.archive.state(hash)) === "searchable", WAIT);
   }
   const cpuSeconds = await usedSeconds();
-  const found: (readonly string[])[] = [];
-  for (const query of queries) found.push(await node.archive.search(query));
-  return { cpuSeconds, catalogSeconds, captures: blobs.reduce((sum, { captures }) => sum + captures, 0), found };
+  return { cpuSeconds, catalogSeconds, captures: blobs.reduce((sum, { captures }) => sum + captures, 0) };
 }
