@@ -1,4 +1,8 @@
-/** Reads one capture for the rows of its text or its links. What cannot be read becomes a row that says so. */
+/**
+ * Reads captures for the rows of their texts or their links. What cannot be read becomes a row that says so.
+ *
+ * They are read and extracted in groups, because opening a file and calling a thread cost as much as parsing a page.
+ */
 import { isDocument } from "../../../archive/captures/document-formats.ts";
 import { isNote } from "../../../archive/captures/record-class.ts";
 import type { StoredCapture } from "../../../archive/catalog/stored-capture.ts";
@@ -6,84 +10,210 @@ import type { ExportRow, GapReason } from "../../../archive/services/export-serv
 import type { RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import { isFileFault } from "../../../archive/storage/errors.ts";
 import { WarcError } from "../../../archive/warc/errors.ts";
+import type { FileSource } from "../../../archive/warc/index.ts";
 import { isHtmlType } from "../../../collect/crawl/links/references.ts";
 import { isFaultOfInput, isStall } from "../../../platform/threads/errors.ts";
 import { ReplayError } from "../../../replay/errors.ts";
 import { type TextBody, textBodyOf } from "../../../replay/texts/text-body.ts";
 import { DocumentError } from "../../../search/documents/errors.ts";
-import { isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "../../../search/index/capture-body.ts";
+import { isMedia, isSearchable, PAGE_URL, RENDERED_TEXT_URL } from "../../../search/index/capture-body.ts";
 import { hasReadableBody } from "../../../search/text/text-extractor.ts";
-import type { ContentReader, Link } from "./content-reader.ts";
+import type { ContentReader, Contents, Link } from "./content-reader.ts";
 
-export interface ContentSource {
+type OpenFile = (hash: string) => Promise<FileSource>;
+
+export interface ContentSource<Item> {
   readonly collection: string;
-  readonly capture: StoredCapture;
-  /** Opens exactly this capture. */
-  readonly open: () => Promise<RawCapture>;
+  readonly openFile: OpenFile;
+  /** Opens exactly the capture of this item. */
+  readonly open: (item: Item, openFile: OpenFile) => Promise<RawCapture>;
   readonly reader: ContentReader;
   readonly signal: AbortSignal;
 }
 
+interface WithCapture {
+  readonly capture: StoredCapture;
+}
+
 type Origin = Pick<ExportRow, "collection" | "url" | "timestamp">;
+type Rows = readonly ExportRow[];
 
-export async function textRows(source: ContentSource): Promise<readonly ExportRow[]> {
-  const { collection, capture, reader, signal } = source;
-  const renderedUrl = RENDERED_TEXT_URL.exec(capture.url)?.[1];
-  const origin = { collection, url: renderedUrl ?? capture.url, timestamp: capture.timestamp };
-  return rowsOfBody(source, origin, async ({ input, status, isLong, isRecordedInPart }) => {
-    const { mime } = input;
-    if (!hasReadableBody(mime) && !isDocument(mime)) return [];
-    if (isLong && isDocument(mime)) return [gap(origin, "too-large")];
-    const { isCut, language = null, ...texts } = await reader.extract("text", input, signal);
-    const rendered = renderedUrl !== undefined;
-    const row = { kind: "text", ...origin, status, mime, rendered, language, ...texts } as const;
-    return isCut || isLong || isRecordedInPart ? [row, gap(origin, "truncated")] : [row];
-  });
+/** How the rows of one kind of export are made. Where a step returns rows, the later ones are not needed. */
+interface Steps<Content> {
+  readonly urlOf: (capture: StoredCapture) => string;
+  readonly ofCapture?: (origin: Origin, capture: StoredCapture) => Rows | undefined;
+  readonly ofBody: (origin: Origin, body: TextBody) => Rows | undefined;
+  readonly ofContent: (read: ReadBody, content: Content) => Rows;
 }
 
-export async function linkRows(source: ContentSource): Promise<readonly ExportRow[]> {
-  const { collection, capture, reader, signal } = source;
-  const { url, timestamp, redirect } = capture;
-  const origin = { collection, url, timestamp };
-  const links = (relation: "page" | "resource" | "redirect", found: readonly Link[]): readonly ExportRow[] =>
-    found.map((link) => ({ kind: "link", ...origin, relation, ...link }));
-  const moved = redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
-  if (moved !== undefined) return links("redirect", [{ target: moved, text: null }]);
-  return rowsOfBody(source, origin, async ({ input, isLong, isRecordedInPart }) => {
-    if (!isHtmlType(input.mime)) return [];
-    const { pages, embedded, isCut } = await reader.extract("links", input, signal);
-    const rows = [...links("page", pages), ...links("resource", embedded)];
-    return isCut || isLong || isRecordedInPart ? [...rows, gap(origin, "truncated")] : rows;
-  });
+interface ReadBody {
+  readonly origin: Origin;
+  readonly capture: StoredCapture;
+  readonly body: TextBody;
 }
+
+type Read = ReadBody | { readonly rows: Rows } | { readonly failure: unknown };
+
+const STEPS: { readonly [Kind in keyof Contents]: Steps<Contents[Kind]> } = {
+  texts: {
+    urlOf: ({ url }) => RENDERED_TEXT_URL.exec(url)?.[1] ?? url,
+    ofBody: (origin, { input: { mime }, isLong }) => {
+      if (!isDocument(mime)) return hasReadableBody(mime) ? undefined : [];
+      return isLong ? [gap(origin, "too-large")] : undefined;
+    },
+    ofContent: ({ origin, capture, body }, { language = null, title, text, hiddenText }) => {
+      const { collection, url, timestamp } = origin;
+      const [status, mime, rendered] = [body.status, body.input.mime, url !== capture.url];
+      return [{ kind: "text", collection, url, timestamp, status, mime, rendered, language, title, text, hiddenText }];
+    },
+  },
+  links: {
+    urlOf: ({ url }) => url,
+    ofCapture: (origin, { url, redirect }) => {
+      const target = redirect === undefined ? undefined : URL.parse(redirect, url)?.href;
+      return target === undefined ? undefined : linkRows(origin, "redirect", [{ target, text: null }]);
+    },
+    ofBody: (_origin, { input }) => (isHtmlType(input.mime) ? undefined : []),
+    ofContent: ({ origin }, { pages, embedded }) => [
+      ...linkRows(origin, "page", pages),
+      ...linkRows(origin, "resource", embedded),
+    ],
+  },
+};
+
+const linkRows = (
+  { collection, url, timestamp }: Origin,
+  relation: "page" | "resource" | "redirect",
+  links: readonly Link[],
+): Rows => links.map(({ target, text }) => ({ kind: "link", collection, url, timestamp, relation, target, text }));
 
 const gap = (origin: Origin, reason: GapReason): ExportRow => ({ kind: "gap", ...origin, reason });
 
-async function rowsOfBody(
-  source: ContentSource,
-  origin: Origin,
-  rowsOf: (body: TextBody) => Promise<readonly ExportRow[]>,
-): Promise<readonly ExportRow[]> {
-  const { capture, reader, signal } = source;
-  const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
-  const traits = { mime, revisit: capture.type === "revisit", isNote: isNote(capture) };
-  if (!PAGE_URL.test(origin.url) || !isSearchable(traits)) return [];
-  using _admitted = await reader.admit(signal);
-  try {
-    const body = await bodyOf(source, origin.url);
-    return body === undefined ? [] : await rowsOf(body);
-  } catch (error) {
-    signal.throwIfAborted();
-    const reason = gapReasonOf(error);
-    if (reason === undefined) throw error;
-    return [gap(origin, reason)];
+/** A group ends with the body that exceeds one of these, or with a document. */
+const GROUP = { bodies: 64, bytes: 1024 ** 2 } as const;
+
+/** Yields the items in order and in groups, each with its rows. Nothing is held or read between two groups. */
+export async function* contentRows<Item extends WithCapture, Kind extends keyof Contents>(
+  kind: Kind,
+  items: readonly Item[],
+  source: ContentSource<Item>,
+): AsyncGenerator<readonly (readonly [Item, Rows])[], void> {
+  /** The end of a group whose extraction has failed. Its captures are tried one by one. */
+  let suspectsEnd = 0;
+  for (let at = 0; at < items.length;) {
+    const rest = items.slice(at, at < suspectsEnd ? at + 1 : undefined);
+    const { results, suspects = 0 } = await firstRows(kind, rest, source);
+    suspectsEnd = Math.max(suspectsEnd, at + suspects);
+    at += results.length;
+    yield results.flatMap((result, index) => ("rows" in result && rest[index] ? [[rest[index], result.rows]] : []));
+    for (const result of results) if ("failure" in result) throw result.failure;
   }
 }
 
-/** `undefined` for a capture that is not a page or a document. */
-async function bodyOf({ open }: ContentSource, url: string): Promise<TextBody | undefined> {
-  await using raw = await open();
-  return await textBodyOf(raw, url);
+/** @returns the rows of the first items, of which the last may have failed; or none, if it is unknown which has */
+async function firstRows<Item extends WithCapture, Kind extends keyof Contents>(
+  kind: Kind,
+  items: readonly Item[],
+  source: ContentSource<Item>,
+): Promise<{ readonly results: readonly Exclude<Read, ReadBody>[]; readonly suspects?: number }> {
+  const { reader, signal } = source;
+  using _admitted = await reader.admit(signal);
+  const group = await readGroup(STEPS[kind], items, source);
+  const inputs = group.flatMap((read) => ("body" in read ? read.body.input : []));
+  let contents: readonly Contents[Kind][];
+  try {
+    contents = await reader.extract(kind, inputs, signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    if (gapReasonOf(error) === undefined) throw error;
+    if (inputs.length > 1) return { results: [], suspects: group.length };
+    return { results: group.map((read) => ("body" in read ? failed(read.origin, error) : read)) };
+  }
+  const results: Exclude<Read, ReadBody>[] = [];
+  const unused = contents.values();
+  for (const read of group) {
+    const result = "body" in read ? withContent(STEPS[kind], read, unused.next().value) : read;
+    if (result === undefined) break;
+    results.push(result);
+  }
+  return { results };
+}
+
+function withContent<Content extends { readonly isCut: boolean }>(
+  steps: Steps<Content>,
+  read: ReadBody,
+  content: Content | undefined,
+): { readonly rows: Rows } | undefined {
+  if (content === undefined) return undefined;
+  const rows = steps.ofContent(read, content);
+  const isCut = content.isCut || read.body.isLong || read.body.isRecordedInPart;
+  return { rows: isCut ? [...rows, gap(read.origin, "truncated")] : rows };
+}
+
+async function readGroup<Item extends WithCapture>(
+  steps: Steps<never>,
+  items: readonly Item[],
+  source: ContentSource<Item>,
+): Promise<readonly Read[]> {
+  await using files = new AsyncDisposableStack();
+  const openFile = keepingOpen(source.openFile, files);
+  const group: Read[] = [];
+  let [bodies, bytes] = [0, 0];
+  for (const item of items) {
+    const read = await readCapture(steps, item.capture, source, () => source.open(item, openFile));
+    group.push(read);
+    if ("rows" in read) continue;
+    if ("failure" in read) break;
+    bodies += 1;
+    bytes += read.body.input.body.length;
+    if (bodies >= GROUP.bodies || bytes >= GROUP.bytes || isDocument(read.body.input.mime)) break;
+  }
+  return group;
+}
+
+/** Opens the first files only once, and leaves it to the stack to close them. */
+function keepingOpen(open: OpenFile, stack: AsyncDisposableStack): OpenFile {
+  const kept = new Map<string, FileSource>();
+  return async (hash) => {
+    const file = kept.get(hash) ?? (await open(hash));
+    if (kept.has(hash) || file.isReusable !== true || kept.size >= GROUP.bodies) return file;
+    const lent = { ...stack.use(file), [Symbol.asyncDispose]: async (): Promise<void> => {} };
+    kept.set(hash, lent);
+    return lent;
+  };
+}
+
+async function readCapture(
+  steps: Steps<never>,
+  capture: StoredCapture,
+  { collection, signal }: Pick<ContentSource<never>, "collection" | "signal">,
+  open: () => Promise<RawCapture>,
+): Promise<Read> {
+  const origin = { collection, url: steps.urlOf(capture), timestamp: capture.timestamp };
+  const known = steps.ofCapture?.(origin, capture) ?? (mayHaveContent(capture, origin.url) ? undefined : []);
+  if (known !== undefined) return { rows: known };
+  try {
+    await using raw = await open();
+    const body = await textBodyOf(raw, origin.url);
+    if (body === undefined) return { rows: [] };
+    const rows = steps.ofBody(origin, body);
+    return rows === undefined ? { origin, capture, body } : { rows };
+  } catch (error) {
+    signal.throwIfAborted();
+    return failed(origin, error);
+  }
+}
+
+function mayHaveContent(capture: StoredCapture, url: string): boolean {
+  const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
+  const revisit = capture.type === "revisit";
+  if (!PAGE_URL.test(url) || !isSearchable({ mime, revisit, isNote: isNote(capture) })) return false;
+  return revisit || !isMedia({ url, mime });
+}
+
+function failed(origin: Origin, error: unknown): Exclude<Read, ReadBody> {
+  const reason = gapReasonOf(error);
+  return reason === undefined ? { failure: error } : { rows: [gap(origin, reason)] };
 }
 
 /** `undefined` for a failure that is not that of one capture, such as an unreachable bucket. It ends the export. */

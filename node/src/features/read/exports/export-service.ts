@@ -8,7 +8,7 @@ import { AccessError } from "../../../archive/errors.ts";
 import type { FileIntegrity } from "../../../archive/integrity/file-integrity.ts";
 import { preferringIntact } from "../../../archive/integrity/intact-captures.ts";
 import type { ExportBatch, ExportContent, ExportRow, ExportService } from "../../../archive/services/export-service.ts";
-import type { OriginalSources } from "../../../archive/services/raw-capture-service.ts";
+import type { OriginalSources, RawCapture } from "../../../archive/services/raw-capture-service.ts";
 import type { SiteListService } from "../../../archive/services/site-list.ts";
 import { digestKey } from "../../../archive/warc/digest.ts";
 import { timestampText } from "../../../model/captures/timestamp.ts";
@@ -99,29 +99,30 @@ async function* batchesOf(
     return;
   }
   // Loaded on demand, with the parsers that it needs.
-  const { textRows, linkRows } = await import("./content-rows.ts");
-  const rowsOf = content === "texts" ? textRows : linkRows;
-  for (const selected of visible) {
-    const { capture, skippedRows } = selected;
-    if (skippedRows === Number.POSITIVE_INFINITY) continue;
-    const originalsIn = new Map<string, () => void>();
-    let supplier = capture;
-    const onRecord = (opened: StoredCapture): void => {
-      supplier = opened;
-    };
-    const files = { captures: index, open: (hash: string) => integrity.open(hash), onRecord };
-    const open = () =>
-      openCapture(files, scope, capture, signal).catch(async (error: unknown) => {
-        if (!(error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) throw error;
-        const readable = run.sources();
-        const original = await originalOf(run, collection, capture, readable.collections);
-        if (original === undefined) throw error;
-        originalsIn.set(original.collection, () => readable.confirm(original.collection));
-        return openCapture({ ...files, captures: only(original) }, openScope(collection), capture, signal);
-      });
-    const rows = await rowsOf({ collection, capture, open, reader, signal });
-    const marked = supplier === capture ? rows : withOriginal(supplier, rows);
-    yield confirmed({ rows: withCursors(selected, marked), originalsIn });
+  const { contentRows } = await import("./content-rows.ts");
+  const originalsIn = new Map<string, () => void>();
+  const suppliers = new Map<StoredCapture, StoredCapture>();
+  const open = ({ capture }: SelectedCapture, openFile: FileIntegrity["open"]): Promise<RawCapture> => {
+    const onRecord = (opened: StoredCapture): void => void suppliers.set(capture, opened);
+    const files = { captures: index, open: openFile, onRecord };
+    return openCapture(files, scope, capture, signal).catch(async (error: unknown) => {
+      if (!(error instanceof ReplayError && error.code === "ORIGINAL_MISSING")) throw error;
+      const readable = run.sources();
+      const original = await originalOf(run, collection, capture, readable.collections);
+      if (original === undefined) throw error;
+      // The first has watched the longest.
+      originalsIn.getOrInsert(original.collection, () => readable.confirm(original.collection));
+      return openCapture({ ...files, captures: only(original) }, openScope(collection), capture, signal);
+    });
+  };
+  const wanted = visible.filter(({ skippedRows }) => skippedRows !== Number.POSITIVE_INFINITY);
+  const source = { collection, open, openFile: (hash: string) => integrity.open(hash), reader, signal };
+  for await (const group of contentRows(content, wanted, source)) {
+    const rows = group.flatMap(([selected, found]) => {
+      const supplier = suppliers.get(selected.capture) ?? selected.capture;
+      return withCursors(selected, supplier === selected.capture ? found : withOriginal(supplier, found));
+    });
+    yield confirmed({ rows, originalsIn });
   }
 }
 
