@@ -10,9 +10,12 @@ const KEPT = "archive-node/engine-flags-kept";
 /** The threads that every node needs are running by then. */
 const STARTED_MS = 5_000;
 
-/** V8 counts buffers as heap. By default it goes through all objects for every few megabytes of a large file. */
+/**
+ * V8 counts buffers as heap. By default it goes through all objects for every few megabytes of a large file. Each time, it
+ * also forgets the classes that have no instance at that moment, and compiles all code that uses them again.
+ */
 export function tuneEngineForFiles(): void {
-  setTimeout(() => setFlagsFromString("--heap-growing-percent=50"), STARTED_MS).unref();
+  setTimeout(() => setFlagsFromString("--heap-growing-percent=50 --retain-maps-for-n-gc=1000"), STARTED_MS).unref();
 }
 
 /**
