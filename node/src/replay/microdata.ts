@@ -35,7 +35,7 @@ export function microdataOf(html: string): readonly unknown[] {
       open.push({ name, item, texts });
     },
     closeInnermost: (names) => {
-      while (names.has(open.at(-1)?.name ?? "")) open.pop();
+      while (names.includes(open.at(-1)?.name ?? "")) open.pop();
     },
     close: (name) => {
       const ended = open.findLastIndex((element) => element.name === name);

@@ -1,5 +1,5 @@
 /** Finds runs of markup that need no rewriting. One pattern passes them much faster than the tokenizer does. Pure. */
-import { RAW_ELEMENTS } from "../../search/text/html-tokenizer.ts";
+import { RAW_ELEMENTS } from "../../search/text/elements.ts";
 
 /** The engine needs memory for each repetition. */
 const MAX = { parts: 500, attributes: 16 } as const;

@@ -5,8 +5,9 @@
 import type { BlockKind, ComparedText, PageLink, TextBlock } from "../../archive/services/capture-text-service.ts";
 import { jointOf, lengthInFlow } from "../../model/search/text-words.ts";
 import { decodeText } from "../../search/text/charset.ts";
+import { isInline } from "../../search/text/elements.ts";
 import { DEFAULT_CAPS } from "../../search/text/extraction-caps.ts";
-import { isInline, type Markup } from "../../search/text/html-text.ts";
+import type { Markup } from "../../search/text/html-text.ts";
 import { type ExtractionInput, hasReadableBody, markupOf } from "../../search/text/text-extractor.ts";
 import { targetOf } from "./link-targets.ts";
 import { type Attributes, type PageVisitor, treeOf, type Vocabulary } from "./page-tree.ts";

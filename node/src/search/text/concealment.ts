@@ -4,10 +4,6 @@
  * used for phrases or snippets. Style sheets are not read. Pure.
  */
 
-/** Shown only where scripts, frames or plug-ins do not work. */
-const FALLBACKS = new Set(["noscript", "noframes", "noembed"]);
-/** Many pages hide the whole document until their scripts have run. */
-const WHOLE_PAGE = new Set(["html", "body"]);
 /** Longer styles hold data, such as pictures. */
 const STYLE_CHARS = 2_000;
 
@@ -52,8 +48,9 @@ function isHiddenByStyle(style: string): boolean {
  * @param name - lower case
  */
 export function isConcealed(name: string, attributes: Readonly<Record<string, string>>): boolean {
-  if (WHOLE_PAGE.has(name)) return false;
-  if (FALLBACKS.has(name) || (name === "dialog" && attributes["open"] === undefined)) return true;
+  // Many pages hide the whole document until their scripts have run.
+  if (name === "html" || name === "body") return false;
+  if (name === "dialog" && attributes["open"] === undefined) return true;
   const { hidden, style } = attributes;
   // With `until-found`, browsers search the text and unfold it.
   if (hidden !== undefined && hidden.toLowerCase() !== "until-found") return true;

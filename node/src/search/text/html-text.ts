@@ -5,9 +5,26 @@
 import { Parser } from "htmlparser2";
 import type { Omission } from "../../model/search/text-omissions.ts";
 import { isConcealed } from "./concealment.ts";
+import {
+  BLOCK,
+  BOILERPLATE,
+  CONCEALED,
+  elementNamed,
+  FOREIGN,
+  HEADING,
+  LINK,
+  MAIN,
+  type MarkupElement,
+  MENU,
+  SECTION,
+  SKIPPED,
+  SUBSCRIPT,
+  SUPERSCRIPT,
+  TITLE,
+} from "./elements.ts";
 import type { ExtractionCaps } from "./extraction-caps.ts";
-import { NO_ATTRIBUTES, visitMarkup } from "./html-tokenizer.ts";
-import { CONTAINERS, landmarkOf } from "./landmarks.ts";
+import { type MarkupVisitor, NO_ATTRIBUTES, visitMarkup } from "./html-tokenizer.ts";
+import { landmarkOf } from "./landmarks.ts";
 import { PageBody } from "./page-body.ts";
 import { isWordCharacter, LEVEL, LOWERED, levelText, RAISED } from "./raised-text.ts";
 
@@ -32,43 +49,8 @@ export interface HtmlText {
   readonly omission: Omission | undefined;
 }
 
-/** How an element affects its text. All but those in `OWN` are inherited by descendants. */
-const BLOCK = 1;
-const SKIPPED = 2;
-const BOILERPLATE = 4;
-const HEADING = 8;
-const TITLE = 16;
-const CONCEALED = 32;
-const FOREIGN = 64;
-const LINK = 128;
-const MAIN = 256;
-/** A part of the main text, whose header is not that of the site. */
-const SECTION = 512;
-/** Probably boilerplate. Its headings keep their weight, because peers check each other's scores. */
-const MENU = 1_024;
-const SUPERSCRIPT = 2_048;
-const SUBSCRIPT = 4_096;
+/** The kinds of an element that its descendants do not inherit. */
 const OWN = BLOCK | MAIN | SUPERSCRIPT | SUBSCRIPT;
-
-const kindsOf = (names: string, kinds: number) => names.split(" ").map((name) => [name, kinds] as const);
-/** All others are blocks. */
-const KINDS: ReadonlyMap<string, number> = new Map([
-  ...kindsOf(
-    "abbr acronym b bdi bdo big cite code data del dfn em font i ins kbd mark q s samp small span strong time tt u var wbr",
-    0,
-  ),
-  ["a", LINK],
-  ["sup", SUPERSCRIPT],
-  ["sub", SUBSCRIPT],
-  ["main", BLOCK | MAIN | SECTION],
-  ...kindsOf("article section", BLOCK | SECTION),
-  ...kindsOf("script style template iframe", BLOCK | SKIPPED),
-  // These repeat on every page of a site, or replace something else. Their words can be found, but are stored after
-  // those of the page.
-  ...kindsOf("nav footer object select", BLOCK | BOILERPLATE),
-  ...kindsOf("svg math", BLOCK | BOILERPLATE | FOREIGN),
-  ...kindsOf("h1 h2 h3 h4 h5 h6", BLOCK | HEADING),
-]);
 /** Limit for attribute text that is shown in place of an image or in page listings. The rest counts as hidden. */
 const ATTRIBUTE_CHARS = 300;
 /** Names of `meta` elements that have the title: Open Graph, Twitter cards, Dublin Core, Highwire Press. */
@@ -84,12 +66,8 @@ const UNTIDY_LINES = / \n[\n ]*|\n[\n ]+/g;
 
 const tidy = (text: string): string => text.replace(UNTIDY_SPACES, " ").replace(UNTIDY_LINES, "\n").trim();
 
-/** Whether an element is part of a line of text. */
-export const isInline = (name: string): boolean => ((KINDS.get(name) ?? BLOCK) & BLOCK) === 0;
-
-function ownKinds(name: string, attributes: Readonly<Record<string, string>>): number {
-  const isShadow = name === "template" && attributes["shadowrootmode"] !== undefined;
-  return isShadow ? BLOCK | CONCEALED | BOILERPLATE : (KINDS.get(name) ?? BLOCK);
+function ownKinds({ name, kinds }: MarkupElement, attributes: Readonly<Record<string, string>>): number {
+  return name === "template" && attributes["shadowrootmode"] !== undefined ? BLOCK | CONCEALED | BOILERPLATE : kinds;
 }
 
 /** Keeps track of the open elements of a page. */
@@ -137,8 +115,8 @@ class TextCollector {
   }
 
   /** Closes the innermost elements as long as they have one of these names. */
-  closeInnermost(names: ReadonlySet<string>): void {
-    for (let last = this.#names.at(-1); last !== undefined && names.has(last); last = this.#names.at(-1)) {
+  closeInnermost(names: readonly string[]): void {
+    for (let last = this.#names.at(-1); last !== undefined && names.includes(last); last = this.#names.at(-1)) {
       this.close(last);
     }
   }
@@ -152,14 +130,14 @@ class TextCollector {
     this.#breakLine();
   }
 
-  open(name: string, attributes: Readonly<Record<string, string>>): void {
-    const own = ownKinds(name, attributes);
+  open(name: string, attributes: Readonly<Record<string, string>>, element: MarkupElement): void {
+    const own = ownKinds(element, attributes);
     let kinds = (this.#current & ~OWN) | own;
-    // Most elements are inline, and have no attribute that matters.
-    const isPlain = (own & BLOCK) === 0 && attributes === NO_ATTRIBUTES;
+    // Most elements have no attribute that matters.
+    const isPlain = attributes === NO_ATTRIBUTES && name !== "dialog";
     if (!isPlain && (kinds & CONCEALED) === 0 && isConcealed(name, attributes)) kinds |= CONCEALED;
-    if ((own & BLOCK) !== 0) kinds = this.#ofBlock(name, attributes, kinds);
-    else if (own === LINK && attributes["name"] !== undefined) kinds &= ~LINK;
+    if ((own & BLOCK) !== 0) kinds = this.#ofBlock(element, attributes, kinds);
+    else if (own === LINK && !isPlain && attributes["name"] !== undefined) kinds &= ~LINK;
     this.#names.push(name);
     this.#kinds.push(kinds);
     this.#current = kinds;
@@ -174,7 +152,7 @@ class TextCollector {
   close(name: string): void {
     let at = this.#names.length - 1;
     while (at >= 0 && this.#names[at] !== name) at -= 1;
-    let closed = at < 0 ? (KINDS.get(name) ?? BLOCK) : 0;
+    let closed = at < 0 ? elementNamed(name).kinds : 0;
     // Setting the length of an array is much slower.
     while (at >= 0 && this.#names.length > at) closed |= this.#pop();
     if ((closed & BLOCK) !== 0) this.#breakLine();
@@ -188,7 +166,7 @@ class TextCollector {
   }
 
   get full(): boolean {
-    return this.#body.isFull || this.#isTooDeep;
+    return this.#body.isFull || this.#isTooDeep();
   }
 
   /** @param isStopped - whether the rest of the page was not read */
@@ -232,21 +210,25 @@ class TextCollector {
   #omission(isStopped: boolean, isLong: boolean): Omission | undefined {
     if (!isStopped && this.frames.length > 0) return "too-deep";
     if (!isStopped) return isLong ? "too-long" : undefined;
-    if (this.#isTooDeep) return "too-deep";
+    if (this.#isTooDeep()) return "too-deep";
     return this.#body.isFull ? "too-long" : "too-slow";
   }
 
-  get #isTooDeep(): boolean {
+  #isTooDeep(): boolean {
     return this.#names.length > this.#caps.depth;
   }
 
-  #ofBlock(name: string, attributes: Readonly<Record<string, string>>, inherited: number): number {
+  #ofBlock(
+    { name, isContainer }: MarkupElement,
+    attributes: Readonly<Record<string, string>>,
+    inherited: number,
+  ): number {
     // Only the first title counts: a feed has one for each entry, and pictures have titles of their own.
     if (name === "title" && (inherited & (BOILERPLATE | SKIPPED)) === 0 && this.#title.trim() === "") {
       return inherited | TITLE;
     }
     if ((name === "header" || name === "aside") && (inherited & SECTION) === 0) return inherited | MENU;
-    const landmark = attributes !== NO_ATTRIBUTES && CONTAINERS.has(name) ? landmarkOf(attributes) : undefined;
+    const landmark = attributes !== NO_ATTRIBUTES && isContainer ? landmarkOf(attributes) : undefined;
     if (landmark === "menu") return inherited | MENU;
     if (landmark !== "main" && (inherited & MAIN) === 0) return inherited;
     return (inherited & (CONCEALED | SKIPPED)) === 0
@@ -299,7 +281,7 @@ class TextCollector {
     return isRaised ? RAISED : LOWERED;
   }
 
-  get #isBoilerplate(): boolean {
+  #isBoilerplate(): boolean {
     return (this.#current & (BOILERPLATE | MENU)) !== 0 || (this.#hasMain && this.#openMains === 0);
   }
 
@@ -307,7 +289,7 @@ class TextCollector {
     this.#last = "";
     if ((this.#current & SKIPPED) !== 0) return;
     if ((this.#current & CONCEALED) !== 0) this.#conceal("\n");
-    else if (this.#isBoilerplate) this.#body.addMenu("\n");
+    else if (this.#isBoilerplate()) this.#body.addMenu("\n");
     else this.#body.endLine();
   }
 
@@ -333,7 +315,7 @@ class TextCollector {
       this.#conceal(text);
       return;
     }
-    if (this.#isBoilerplate) this.#body.addMenu(text);
+    if (this.#isBoilerplate()) this.#body.addMenu(text);
     else this.#body.add(text, (now & LINK) !== 0);
     if ((now & (HEADING | BOILERPLATE)) !== HEADING || this.#headingChars >= this.#caps.headingChars) return;
     this.#headings.push(text);
@@ -366,7 +348,7 @@ export function extractHtml(
     for (const frame of collector.frames.splice(0)) {
       if (isDone()) break;
       collector.beginFrame();
-      readHtml(frame, collector, isDone);
+      visitElements(frame, "html", collector, isDone);
     }
   }
   return collector.result(isCut);
@@ -374,25 +356,45 @@ export function extractHtml(
 
 /** Also closes the elements whose end tags may be omitted. */
 export function visitElements(html: string, markup: Markup, visitor: ElementVisitor, isDone: () => boolean): void {
-  if (markup === "html") readHtml(html, visitor, isDone);
+  if (markup === "html") visitMarkup(html, new ElementEnds(visitor, isDone));
   else readXml(html, visitor, { isDone, xmlMode: markup === "xml" });
 }
 
-function readHtml(html: string, collector: ElementVisitor, isDone: () => boolean): void {
-  visitMarkup(html, {
-    isDone,
-    wantsAllAttributes: collector.wantsAllAttributes === true,
-    open: (name, attributes, hasSlash) => {
-      const ended = endedBy(name);
-      if (ended !== undefined) collector.closeInnermost(ended);
-      collector.open(name, attributes);
-      const isOpen = !isVoid(name) && !(hasSlash && collector.isForeign);
-      if (!isOpen) collector.close(name);
-      return isOpen;
-    },
-    close: (name) => collector.close(name),
-    text: (text) => collector.text(text),
-  });
+/** A class, because V8 discards the tokenizer's compiled code when it meets a new closure. */
+class ElementEnds implements MarkupVisitor {
+  readonly #visitor: ElementVisitor;
+  readonly isDone: () => boolean;
+  readonly wantsAllAttributes: boolean;
+
+  constructor(visitor: ElementVisitor, isDone: () => boolean) {
+    this.#visitor = visitor;
+    this.isDone = isDone;
+    this.wantsAllAttributes = visitor.wantsAllAttributes === true;
+  }
+
+  open(
+    name: string,
+    attributes: Readonly<Record<string, string>>,
+    hasSlash: boolean,
+    _from: number,
+    _to: number,
+    element: MarkupElement,
+  ): boolean {
+    const visitor = this.#visitor;
+    if (element.ends.length > 0) visitor.closeInnermost(element.ends);
+    visitor.open(name, attributes, element);
+    const isOpen = !element.isVoid && !(hasSlash && visitor.isForeign);
+    if (!isOpen) visitor.close(name);
+    return isOpen;
+  }
+
+  close(name: string): void {
+    this.#visitor.close(name);
+  }
+
+  text(text: string): void {
+    this.#visitor.text(text);
+  }
 }
 
 interface XmlRules {
@@ -403,7 +405,7 @@ interface XmlRules {
 function readXml(text: string, collector: ElementVisitor, { isDone, xmlMode }: XmlRules): void {
   const parser = new Parser(
     {
-      onopentag: (name, attributes) => collector.open(name, attributes),
+      onopentag: (name, attributes) => collector.open(name, attributes, elementNamed(name)),
       onclosetag: (name) => collector.close(name),
       ontext: (part) => collector.text(part),
     },
@@ -415,37 +417,3 @@ function readXml(text: string, collector: ElementVisitor, { isDone, xmlMode }: X
   }
   parser.end();
 }
-
-const VOID = new Set(
-  "area base basefont bgsound br col embed frame hr img input keygen link meta param source track wbr".split(" "),
-);
-
-/** Whether an element cannot have content. */
-const isVoid = (name: string): boolean => VOID.has(name);
-
-const ending = (names: string, ended: string) => {
-  const set: ReadonlySet<string> = new Set(ended.split(" "));
-  return names.split(" ").map((name) => [name, set] as const);
-};
-
-const ENDED = new Map([
-  ...ending(
-    "address article aside blockquote center details dialog div dl fieldset figcaption figure footer form header hr main menu nav ol p pre section summary table ul",
-    "p",
-  ),
-  ...ending("h1 h2 h3 h4 h5 h6", "p h1 h2 h3 h4 h5 h6"),
-  ...ending("li", "p li"),
-  ...ending("dt dd", "p dt dd"),
-  ...ending("td th", "p td th"),
-  ...ending("tr", "p td th tr"),
-  ...ending("tbody tfoot", "p td th tr thead tbody tfoot"),
-  ...ending("rt rp", "rt rp"),
-  ...ending("a", "a"),
-  ...ending("option", "option"),
-  ...ending("optgroup", "option optgroup"),
-  ...ending("button input select textarea", "option optgroup select"),
-  ...ending("body", "head"),
-]);
-
-/** The elements that end when one of this name begins directly in them. */
-const endedBy = (name: string): ReadonlySet<string> | undefined => ENDED.get(name);

@@ -1,12 +1,13 @@
 /**
  * Finds the tags and texts of an HTML page by the rules of the HTML Standard. The tokenizer of htmlparser2 steps
- * through every character, which took half of the indexing time. This one searches for the next significant character
- * and does not copy attributes that are irrelevant to the text.
+ * through every character with a state machine, which took half of the indexing time. This one has a short loop for each
+ * part of a tag, and does not copy attributes that are irrelevant to the text.
  */
+import { endianness } from "node:os";
 import { decodeHTML, decodeHTMLAttribute } from "entities";
-import { CONTAINERS } from "./landmarks.ts";
-import { nameAt } from "./markup-names.ts";
+import { elementAt, elementNamed, type MarkupElement, RAW_ELEMENTS } from "./elements.ts";
 
+const AMPERSAND = 0x26;
 const START = 0x3c;
 const END = 0x3e;
 const SLASH = 0x2f;
@@ -18,14 +19,10 @@ const INSTRUCTION = 0x3f;
 
 /** Comments and the like, up to their end or that of the page. */
 const SKIPPED = /<(?:!--(?:-?>|.*?(?:--!?>|$))|!\[CDATA\[.*?(?:\]\]>|$)|[^>]*(?:>|$))/sy;
-/** Raw text elements, with the pattern that finds their end. Nothing ends `plaintext`. */
-const RAW: ReadonlyMap<string, RegExp | undefined> = new Map([
-  ..."iframe noembed noframes script style textarea title xmp"
-    .split(" ")
-    .map((name) => [name, new RegExp(`</${name}(?=[\\s/>])`, "gi")] as const),
-  ["plaintext", undefined],
-]);
-export const RAW_ELEMENTS: readonly string[] = [...RAW.keys()];
+/** The patterns that find the ends of raw text elements. Nothing ends `plaintext`. */
+const RAW_ENDS: ReadonlyMap<string, RegExp> = new Map(
+  RAW_ELEMENTS.filter((name) => name !== "plaintext").map((name) => [name, new RegExp(`</${name}(?=[\\s/>])`, "gi")]),
+);
 
 /** Entities are still decoded in these. */
 const DECODED = new Set(["textarea", "title"]);
@@ -45,17 +42,27 @@ const CONTAINER_ATTRIBUTES = shapesOf(`${RELEVANT} class id role`);
 
 const isSpace = (code: number): boolean => code === 0x20 || (code >= 0x09 && code <= 0x0d && code !== 0x0b);
 const isLetter = (code: number): boolean => (code | 0x20) >= 0x61 && (code | 0x20) <= 0x7a;
-const isNameEnd = (code: number): boolean => code === END || code === SLASH || isSpace(code);
 
 /** @param also - a further character that ends the name */
-function endOfName(html: string, start: number, also: number): number {
-  let at = start;
-  for (; at < html.length; at += 1) {
-    const code = html.charCodeAt(at);
-    if (code <= END && (code === also || isNameEnd(code))) break;
+function endOfName(codes: Uint16Array, start: number, also: number): number {
+  for (let at = start; ; at += 1) {
+    const code = codes[at] ?? END;
+    if (code <= END && (code === END || code === also || code === SLASH || isSpace(code))) return at;
   }
+}
+
+function endOfSpaces(codes: Uint16Array, from: number): number {
+  let at = from;
+  while (isSpace(codes[at] ?? END)) at += 1;
   return at;
 }
+
+/** V8 reads an array several times as fast as a string. This one serves the pages that fit, one at a time. */
+let spareCodes: Uint16Array | undefined;
+const SPARE_CODES = 128 * 1024;
+/** Beyond the end of the page, all tags count as closed. */
+const PADDING = ">>";
+const IS_BIG_ENDIAN = endianness() === "BE";
 
 /** Tags between calls of `isDone`. */
 const STEPS_PER_CHECK = 256;
@@ -79,6 +86,7 @@ export interface MarkupVisitor {
     hasSlash: boolean,
     from: number,
     to: number,
+    element: MarkupElement,
   ) => boolean;
   readonly close: (name: string) => void;
   /** @param from - where it begins */
@@ -101,145 +109,129 @@ export interface AttributeOffsets {
 
 /** Visits a page from its start to its end. */
 export function visitMarkup(html: string, visitor: MarkupVisitor): void {
-  new Tokenizer(html, visitor).run();
+  const length = html.length + PADDING.length;
+  const codes = length > SPARE_CODES ? new Uint16Array(length) : (spareCodes ?? new Uint16Array(SPARE_CODES));
+  if (codes === spareCodes) spareCodes = undefined;
+  const bytes = Buffer.from(codes.buffer, 0, 2 * length);
+  bytes.write(PADDING, bytes.write(html, "utf16le"), "utf16le");
+  if (IS_BIG_ENDIAN) bytes.swap16();
+  new Tokenizer(html, codes, visitor).run();
+  if (codes.length === SPARE_CODES) spareCodes = codes;
 }
 
 class Tokenizer {
   readonly #html: string;
+  readonly #codes: Uint16Array;
   readonly #visitor: MarkupVisitor;
   /** Attributes of the current tag. */
   #attributes: Record<string, string> = NO_ATTRIBUTES;
-  #relevant = RELEVANT_ATTRIBUTES;
-  /** Where the next entity may begin. Most texts have none, so one search serves many. */
-  #entity = -1;
 
-  constructor(html: string, visitor: MarkupVisitor) {
+  constructor(html: string, codes: Uint16Array, visitor: MarkupVisitor) {
     this.#html = html;
+    this.#codes = codes;
     this.#visitor = visitor;
   }
 
   run(): void {
-    let steps = 0;
-    for (let at = 0; at < this.#html.length; steps += 1) {
-      if (steps % STEPS_PER_CHECK === 0 && this.#visitor.isDone()) return;
-      at = this.#visitor.skip?.(at) ?? at;
-      const markup = this.#nextMarkup(at);
-      if (markup > at) this.#readText(at, markup);
-      at = markup < this.#html.length ? this.#readMarkup(markup) : markup;
+    const { length } = this.#html;
+    const visitor = this.#visitor;
+    for (let at = 0, steps = 0; at < length; steps += 1) {
+      if (steps % STEPS_PER_CHECK === 0 && visitor.isDone()) return;
+      at = this.#readText(visitor.skip?.(at) ?? at, length);
+      if (at < length) at = this.#readMarkup(at);
     }
   }
 
-  #readText(from: number, to: number): void {
-    if (this.#entity < from) {
-      const at = this.#html.indexOf("&", from);
-      this.#entity = at < 0 ? this.#html.length : at;
+  /** @returns where the next tag or comment begins. A `<` before anything else is text */
+  #readText(from: number, length: number): number {
+    const codes = this.#codes;
+    let hasEntity = false;
+    let at = from;
+    for (; at < length; at += 1) {
+      const code = codes[at];
+      if (code === AMPERSAND) hasEntity = true;
+      if (code !== START) continue;
+      const next = codes[at + 1] ?? END;
+      if (isLetter(next) || next === SLASH || next === DECLARATION || next === INSTRUCTION) break;
     }
-    const text = this.#html.slice(from, to);
-    this.#visitor.text(this.#entity < to ? decodeHTML(text) : text, from);
-  }
-
-  /** Where the next tag or comment begins. A `<` before anything else is text. */
-  #nextMarkup(from: number): number {
-    const first = this.#codeAt(from) === START ? from : this.#html.indexOf("<", from);
-    for (let at = first; at >= 0; at = this.#html.indexOf("<", at + 1)) {
-      const next = this.#codeAt(at + 1);
-      if (isLetter(next) || next === SLASH || next === DECLARATION || next === INSTRUCTION) return at;
-    }
-    return this.#html.length;
-  }
-
-  /** Beyond the end of the page, all tags count as closed. */
-  #codeAt(at: number): number {
-    return at < this.#html.length ? this.#html.charCodeAt(at) : END;
+    if (at === from) return at;
+    const text = this.#html.slice(from, at);
+    this.#visitor.text(hasEntity ? decodeHTML(text) : text, from);
+    return at;
   }
 
   /** @returns where the text after it begins */
   #readMarkup(at: number): number {
-    const next = this.#codeAt(at + 1);
-    if (isLetter(next)) return this.#readOpenTag(at + 1);
-    if (next === SLASH && isLetter(this.#codeAt(at + 2))) return this.#readEndTag(at + 2);
-    SKIPPED.lastIndex = at;
-    SKIPPED.test(this.#html);
-    return SKIPPED.lastIndex;
-  }
-
-  #readEndTag(start: number): number {
-    const nameEnd = endOfName(this.#html, start, END);
-    this.#visitor.close(nameAt(this.#html, start, nameEnd));
-    // The attributes of an end tag mean nothing, but a `>` in their quotes does not end it.
-    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributes(nameEnd, false);
-    return Math.min(end + 1, this.#html.length);
-  }
-
-  #readOpenTag(start: number): number {
-    const nameEnd = endOfName(this.#html, start, END);
-    const name = nameAt(this.#html, start, nameEnd);
+    const codes = this.#codes;
+    const isEndTag = codes[at + 1] === SLASH;
+    const start = isEndTag ? at + 2 : at + 1;
+    if (!isLetter(codes[start] ?? END)) {
+      SKIPPED.lastIndex = at;
+      SKIPPED.test(this.#html);
+      return SKIPPED.lastIndex;
+    }
+    const nameEnd = endOfName(codes, start, END);
+    const element = elementAt(codes, start, nameEnd) ?? elementNamed(this.#html.slice(start, nameEnd).toLowerCase());
     this.#attributes = NO_ATTRIBUTES;
-    const end = this.#codeAt(nameEnd) === END ? nameEnd : this.#readAttributesOf(name, nameEnd);
+    // The attributes of an end tag mean nothing, but a `>` in their quotes does not end it.
+    const end = codes[nameEnd] === END ? nameEnd : this.#readAttributes(nameEnd, isEndTag ? undefined : element);
+    if (isEndTag) this.#visitor.close(element.name);
     // An unterminated tag is ignored.
-    if (end >= this.#html.length) return end;
-    const hasSlash = this.#codeAt(end - 1) === SLASH;
-    const isOpen = this.#visitor.open(name, this.#attributes, hasSlash, start - 1, end + 1);
-    return isOpen && RAW.has(name) ? this.#readRaw(name, end + 1) : end + 1;
+    if (isEndTag || end >= this.#html.length) return end + 1;
+    const isOpen = this.#visitor.open(element.name, this.#attributes, codes[end - 1] === SLASH, at, end + 1, element);
+    return isOpen && element.isRaw ? this.#readRaw(element.name, end + 1) : end + 1;
   }
 
-  #readAttributesOf(element: string, from: number): number {
-    this.#relevant = CONTAINERS.has(element) ? CONTAINER_ATTRIBUTES : RELEVANT_ATTRIBUTES;
-    return this.#readAttributes(from, true);
-  }
-
-  /** @returns where the tag ends */
-  #readAttributes(from: number, areVisited: boolean): number {
-    for (let at = from; ; at = this.#readAttribute(at, areVisited)) {
-      let code = this.#codeAt(at);
-      while (code === SLASH || isSpace(code)) {
-        at += 1;
-        code = this.#codeAt(at);
-      }
+  /**
+   * @param element - absent if the attributes are not visited
+   * @returns where the tag ends
+   */
+  #readAttributes(from: number, element: MarkupElement | undefined): number {
+    const codes = this.#codes;
+    for (let at = from; ;) {
+      const code = codes[at] ?? END;
       if (code === END) return at;
+      at = code === SLASH || isSpace(code) ? at + 1 : this.#readAttribute(at, element);
     }
   }
 
   /** @returns where it ends */
-  #readAttribute(start: number, isVisited: boolean): number {
+  #readAttribute(start: number, element: MarkupElement | undefined): number {
+    const codes = this.#codes;
     // A name can begin with an equals sign.
-    const nameEnd = endOfName(this.#html, start + 1, EQUALS);
-    const equals = this.#skipSpaces(nameEnd);
-    const hasValue = this.#codeAt(equals) === EQUALS;
-    const value = hasValue ? this.#skipSpaces(equals + 1) : equals;
+    const nameEnd = endOfName(codes, start + 1, EQUALS);
+    const equals = endOfSpaces(codes, nameEnd);
+    const hasValue = codes[equals] === EQUALS;
+    const value = hasValue ? endOfSpaces(codes, equals + 1) : equals;
     const end = hasValue ? this.#endOfValue(value) : equals;
-    if (!isVisited) return end;
+    if (element === undefined) return end;
     this.#visitor.attribute?.({ name: start, nameEnd, value, end });
-    if (this.#relevant[shapeOf(nameEnd - start, this.#codeAt(start))] === 1 || this.#visitor.wantsAllAttributes) {
+    const relevant = element.isContainer ? CONTAINER_ATTRIBUTES : RELEVANT_ATTRIBUTES;
+    if (relevant[shapeOf(nameEnd - start, codes[start] ?? 0)] === 1 || this.#visitor.wantsAllAttributes) {
       if (this.#attributes === NO_ATTRIBUTES) this.#attributes = {};
-      const name = nameAt(this.#html, start, nameEnd);
-      this.#attributes[name] ??= hasValue ? this.#valueAt(value, end) : "";
+      this.#attributes[this.#html.slice(start, nameEnd).toLowerCase()] ??= hasValue ? this.#valueAt(value, end) : "";
     }
     return end;
   }
 
   #valueAt(start: number, end: number): string {
-    const quote = this.#codeAt(start);
+    const quote = this.#codes[start];
     const margin = quote === DOUBLE_QUOTE || quote === SINGLE_QUOTE ? 1 : 0;
     const text = this.#html.slice(start + margin, end - margin);
     return text.includes("&") ? decodeHTMLAttribute(text) : text;
   }
 
-  #skipSpaces(from: number): number {
-    let at = from;
-    while (isSpace(this.#codeAt(at))) at += 1;
-    return at;
-  }
-
   /** Where a value ends, with its quotes. */
   #endOfValue(start: number): number {
-    const quote = this.#codeAt(start);
-    if (quote === DOUBLE_QUOTE || quote === SINGLE_QUOTE) {
-      const end = this.#html.indexOf(quote === DOUBLE_QUOTE ? '"' : "'", start + 1);
-      return end < 0 ? this.#html.length : end + 1;
-    }
+    const codes = this.#codes;
+    const { length } = this.#html;
+    const quote = codes[start];
     let at = start;
-    while (this.#codeAt(at) !== END && !isSpace(this.#codeAt(at))) at += 1;
+    if (quote === DOUBLE_QUOTE || quote === SINGLE_QUOTE) {
+      for (at += 1; at < length; at += 1) if (codes[at] === quote) return at + 1;
+      return length;
+    }
+    while (codes[at] !== END && !isSpace(codes[at] ?? END)) at += 1;
     return at;
   }
 
@@ -249,7 +241,7 @@ class Tokenizer {
    * @returns where its end tag begins
    */
   #readRaw(name: string, from: number): number {
-    const endTag = RAW.get(name);
+    const endTag = RAW_ENDS.get(name);
     if (endTag !== undefined) endTag.lastIndex = from;
     const end = endTag?.test(this.#html) === true ? endTag.lastIndex - name.length - 2 : this.#html.length;
     const text = this.#html.slice(from, end);

@@ -1,8 +1,5 @@
 /** Tells the main text of a page from its menus, by the names and attributes of elements. Pure. */
 
-/** Elements whose `role`, `class` and `id` are examined. Reading those of all elements would slow indexing down. */
-export const CONTAINERS: ReadonlySet<string> = new Set(["div", "ul", "ol", "table", "section", "article", "form"]);
-
 const MENU_ROLES = /^(?:navigation|banner|contentinfo|complementary|search|menu|menubar|toolbar)$/;
 /** A whole class name, with a prefix that says where the menu is. Names such as `has-sidebar` are those of the page. */
 const MENU_NAMES =
