@@ -27,7 +27,7 @@ export interface ContentSource<Item> {
   readonly openFile: OpenFile;
   /** Opens exactly the capture of this item. */
   readonly open: (item: Item, openFile: OpenFile) => Promise<RawCapture>;
-  readonly reader: ContentReader;
+  readonly reader: Pick<ContentReader, "admit" | "extract">;
   readonly signal: AbortSignal;
 }
 

@@ -4,7 +4,7 @@ import type { LinkObserver } from "../../../collect/crawl/links/links.ts";
 const MAX_CHARS = 500;
 /** Before white space is collapsed. */
 const MAX_READ_CHARS = 20 * MAX_CHARS;
-const UNSHOWN = /^(?:script|style|template)$/;
+const isUnshown = (element: string): boolean => element === "script" || element === "style" || element === "template";
 const SEPARATING = /^(?:br|div|p|li|h[1-6]|td|dt|dd|img|figcaption)$/;
 
 interface Anchor {
@@ -28,8 +28,8 @@ export class LinkTexts implements LinkObserver {
   open(element: string, { alt = "" }: { readonly alt?: string | undefined }): void {
     // As in browsers, a link ends where the next one begins.
     if (element === "a") this.#endAnchor();
-    if (UNSHOWN.test(element)) this.#unshown += 1;
-    if (SEPARATING.test(element)) this.text(" ");
+    if (isUnshown(element)) this.#unshown += 1;
+    if (this.#anchor !== undefined && SEPARATING.test(element)) this.text(" ");
     if (this.#anchor?.alt === "") this.#anchor.alt = alt.trim();
   }
 
@@ -40,8 +40,8 @@ export class LinkTexts implements LinkObserver {
 
   close(element: string): void {
     if (element === "a") this.#endAnchor();
-    if (UNSHOWN.test(element)) this.#unshown -= 1;
-    if (SEPARATING.test(element)) this.text(" ");
+    if (isUnshown(element)) this.#unshown -= 1;
+    if (this.#anchor !== undefined && SEPARATING.test(element)) this.text(" ");
   }
 
   #endAnchor(): void {
