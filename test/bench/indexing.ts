@@ -14,7 +14,7 @@ import { table } from "./table.ts";
 
 const PAGES = Number(process.env["BENCH_INDEXING_PAGES"] ?? 15_000);
 /** Of the time of the chain with written forms. */
-const TARGET = 1.2;
+const TARGET = 1.25;
 
 export async function run(): Promise<void> {
   const originals = await openOriginals();

@@ -4,6 +4,7 @@
  * Field lengths are compared with fixed values, not with the averages of the index. So the impact of a page does not
  * change when other pages are added, and impacts can be stored, sorted and bounded.
  */
+import { reusedArray } from "../text/reused-array.ts";
 
 /** The words of each field. Each word is an index in the list of the document's distinct terms. */
 export interface AnalysedFields {
@@ -34,13 +35,15 @@ const K1 = 1.2;
 /** Impacts are stored in one byte. */
 export const IMPACT_MAX = 255;
 
+const emptyWeights = reusedArray(Float64Array);
+
 /**
  * The impact of each term of a page: 1 to 255, or 0 for terms that are in none of the fields.
  *
  * @param terms - how many distinct terms the page has
  */
 export function impacts(fields: AnalysedFields, terms: number): Uint8Array {
-  const weights = new Float64Array(terms);
+  const weights = emptyWeights(terms);
   for (const name of ["title", "headings", "body", "url"] as const) {
     const words = fields[name];
     const rule = FIELDS[name];

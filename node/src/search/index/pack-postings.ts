@@ -1,4 +1,5 @@
 /** Encodes the words of one document for `BatchPostings`. The result refers to nothing else, so any thread can read it. */
+import { reusedArray } from "../text/reused-array.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import type { IndexDocument } from "./document.ts";
 import { POSITIONS } from "./postings.ts";
@@ -10,6 +11,11 @@ const POSITIONAL_FIELDS = ["title", "url", "body"] as const;
 const SHORT_BYTES = 0x80;
 
 const long = new ByteWriter();
+const emptyImpacts = reusedArray(Uint8Array);
+const emptySlots = reusedArray(Uint32Array);
+const emptyEnds = reusedArray(Uint32Array);
+const emptyPositions = reusedArray(Uint32Array);
+const emptyPairs = reusedArray(Uint32Array);
 
 type Words = Pick<IndexDocument, "vocabulary" | "terms" | "words" | "impacts" | "written" | "isInflected">;
 
@@ -21,9 +27,9 @@ export function packPostings(document: Words, into: ByteWriter): void {
   const { vocabulary, terms, impacts, written, isInflected } = document;
   const forms = written.terms.length;
   const stems: number[] = [];
-  const allImpacts = new Uint8Array(forms + terms.length);
+  const allImpacts = emptyImpacts(forms + terms.length);
   allImpacts.set(written.impacts);
-  const slots = new Uint32Array(terms.length);
+  const slots = emptySlots(terms.length);
   for (let stem = 0; stem < terms.length; stem += 1) {
     if (isInflected[stem] !== true) continue;
     slots[stem] = forms + stems.length;
@@ -77,14 +83,14 @@ function positionsOf(
   terms: number,
 ): { readonly positions: Uint32Array; readonly ends: Uint32Array } {
   const occurrences = occurrencesOf(document, slots);
-  const ends = new Uint32Array(terms + 1);
+  const ends = emptyEnds(terms + 1);
   for (let at = 0; at < occurrences.length; at += 2) {
     const next = (occurrences[at] ?? 0) + 1;
     ends[next] = (ends[next] ?? 0) + 1;
   }
   for (let at = 1; at < ends.length; at += 1) ends[at] = (ends[at] ?? 0) + (ends[at - 1] ?? 0);
   // Each entry is the offset for its term's next position, and so finally the term's end offset.
-  const positions = new Uint32Array(ends[terms] ?? 0);
+  const positions = emptyPositions(ends[terms] ?? 0);
   for (let at = 0; at < occurrences.length; at += 2) {
     const term = occurrences[at] ?? 0;
     positions[ends[term] ?? 0] = occurrences[at + 1] ?? 0;
@@ -95,7 +101,7 @@ function positionsOf(
 
 /** Pairs of a term's index and a position, in the order of the positions. An inflected word has two. */
 function occurrencesOf({ terms, words, written }: Words, slots: Uint32Array): Uint32Array {
-  const pairs = new Uint32Array(4 * (words.title.length + words.url.length + words.body.length));
+  const pairs = emptyPairs(4 * (words.title.length + words.url.length + words.body.length));
   let used = 0;
   for (const field of POSITIONAL_FIELDS) {
     const [stems, forms] = [words[field], written.words[field]];

@@ -2,6 +2,7 @@
  * Holds what a vocabulary knows of each term in one record, because cache misses dominate the cost of indexing a word. A
  * term's number is the offset of its record. Nothing is on the JavaScript heap.
  */
+import { reusedArray } from "../text/reused-array.ts";
 import { hashesOf } from "../text/simhash.ts";
 import { ByteWriter, copyBytes } from "./byte-writer.ts";
 import { FOUND, FoundWords } from "./found-words.ts";
@@ -21,6 +22,7 @@ const LINE_FEED = 0x0a;
 
 const hashed = new FoundWords();
 const scratch = new ByteWriter();
+const emptyHashes = reusedArray(Int32Array);
 
 export class TermRecords {
   readonly #numbers = new WordTable();
@@ -64,9 +66,9 @@ export class TermRecords {
     }
   }
 
-  /** The two hash halves of each given term, as consecutive pairs. */
+  /** The two hash halves of each given term, as consecutive pairs. Valid until the next call. */
   hashesOf(numbers: readonly number[]): Int32Array {
-    const hashes = new Int32Array(2 * numbers.length);
+    const hashes = emptyHashes(2 * numbers.length);
     for (let index = 0; index < numbers.length; index += 1) {
       const at = (numbers[index] ?? 0) + HASHES;
       hashes[2 * index] = this.#records[at] ?? 0;

@@ -1,5 +1,7 @@
 /** 64-bit simhash of a page's terms (Charikar 2002): near-identical texts differ in few bits. Pure. */
 
+import { reusedArray } from "./reused-array.ts";
+
 const BITS = 32;
 /** Hash bits that are processed as a group, and the number of values of a group. */
 const GROUP_BITS = 4;
@@ -23,13 +25,14 @@ export function hashesOf(term: string): readonly [number, number] {
 }
 
 const GROUPS = (2 * BITS) / GROUP_BITS;
+const emptyTally = reusedArray(Int32Array);
 
 /**
  * Adds the weight of each term to the values that the groups of its hash have. That is a quarter of the work of adding it
  * to each bit.
  */
 function tallyGroups(hashes: Int32Array, weights: Uint8Array): Int32Array {
-  const tally = new Int32Array(GROUPS * GROUP_VALUES);
+  const tally = emptyTally(GROUPS * GROUP_VALUES);
   const half = tally.length / 2;
   for (let term = 0; term < weights.length; term += 1) {
     const weight = weights[term] ?? 0;
