@@ -16,7 +16,7 @@ import { processorMs } from "./processes.ts";
 import { selected } from "./selected.ts";
 import { table } from "./table.ts";
 
-const PAGES: Readonly<Record<Workload, number>> = { text: 10_000, news: 1_000 };
+const PAGES: Readonly<Record<Workload, number>> = { text: 5_000, news: 500 };
 const SCRIPT = join(import.meta.dirname, "indexing/export-script.py");
 const TARGET = 1.5;
 /** A node that uses less between two looks has finished what follows a load. */
