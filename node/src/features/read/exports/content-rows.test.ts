@@ -22,7 +22,9 @@ async function open({ capture, html }: Page): Promise<RawCapture> {
     yield Buffer.from(html);
   }
   const headers: RawCapture["headers"] = [["Content-Type", capture.mime]];
-  return { status: 200, headers, body: body(), [Symbol.asyncDispose]: async () => {} } as RawCapture;
+  const { url, timestamp } = capture;
+  const ofRecord = { contentId: url, length: html.length, bufferBytes: html.length, fileVersion: undefined };
+  return { url, timestamp, ...ofRecord, status: 200, headers, body: body(), [Symbol.asyncDispose]: async () => {} };
 }
 
 /** Exports with the real thread, which seems to crash on a page named `fatal`. */
@@ -78,7 +80,7 @@ test("short pages with megabytes of links are exported a few at a time", async (
   const html = `<base href="/${"x".repeat(1_900)}/">${links}`;
   const { groups } = await exported(
     "links",
-    [..."abcdef"].map((name) => page(name, html)),
+    ["a", "b", "c", "d", "e", "f"].map((name) => page(name, html)),
   );
   expect(groups.map(({ length }) => length)).toEqual([1_800, 1_800, 1_800]);
 });
