@@ -16,10 +16,11 @@ import {
 import { endedFailure, siteFailure } from "./site-failure.ts";
 
 /**
- * A response gets one window per round trip, and may hold that much in memory. A window applies to all responses of a connection. So
- * only a few connections have the wide one, while they carry a download and little else.
+ * A response gets a half to a whole window per round trip, and may hold a window in memory. One size applies to all responses of a
+ * connection. So only a few connections are wide, while they carry a download and little else, and their responses divide `wide`.
+ * The window of the connection holds no memory; it must not be the limit.
  */
-const WINDOW_BYTES = { stream: 256 * 1024, wide: 16 * 1024 ** 2, connection: 16 * 1024 ** 2 };
+const WINDOW_BYTES = { stream: 256 * 1024, wide: 32 * 1024 ** 2, connection: 64 * 1024 ** 2 };
 const MAX_WIDE = { connections: 2, responses: 2 };
 const wide = new Set<ClientHttp2Session>();
 const MAX_FIELDS = 2_000;
@@ -32,6 +33,7 @@ export class Http2Connection implements Connection {
   readonly #avoid: () => void;
   #isUsed = false;
   #running = 0;
+  #windowBytes = WINDOW_BYTES.stream;
   #idleTimer: NodeJS.Timeout | undefined;
 
   /** @param avoid - called when the site is to be asked with HTTP/1.1 from now on */
@@ -87,7 +89,7 @@ export class Http2Connection implements Connection {
     );
     if (body !== undefined) stream.end(body);
     this.#running += 1;
-    if (this.#running > MAX_WIDE.responses) this.#narrow();
+    this.#narrow();
     clearTimeout(this.#idleTimer);
     stream.once("close", () => {
       this.#running -= 1;
@@ -98,16 +100,27 @@ export class Http2Connection implements Connection {
     return stream;
   }
 
+  get #allowedBytes(): number {
+    const mayBeWide = this.#running > 0 && this.#running <= MAX_WIDE.responses;
+    return mayBeWide ? WINDOW_BYTES.wide / this.#running : WINDOW_BYTES.stream;
+  }
+
   #widen(): void {
-    const hasRoom = wide.size < MAX_WIDE.connections && this.#running > 0 && this.#running <= MAX_WIDE.responses;
+    const hasRoom = wide.has(this.#session) || wide.size < MAX_WIDE.connections;
     // A server that does not confirm settings would otherwise get more than Node allows.
-    if (!hasRoom || wide.has(this.#session) || !this.isReady || this.#session.pendingSettingsAck) return;
-    wide.add(this.#session);
-    this.#session.settings({ initialWindowSize: WINDOW_BYTES.wide });
+    if (hasRoom && this.#allowedBytes > this.#windowBytes && this.isReady && !this.#session.pendingSettingsAck)
+      this.#resize();
   }
 
   #narrow(): void {
-    if (wide.delete(this.#session) && this.isReady) this.#session.settings({ initialWindowSize: WINDOW_BYTES.stream });
+    if (this.#allowedBytes < this.#windowBytes) this.#resize();
+  }
+
+  #resize(): void {
+    this.#windowBytes = this.#allowedBytes;
+    if (this.#windowBytes > WINDOW_BYTES.stream) wide.add(this.#session);
+    else wide.delete(this.#session);
+    if (this.isReady) this.#session.settings({ initialWindowSize: this.#windowBytes });
   }
 
   /** The HTTP/2 library refuses some responses that browsers accept, so HTTP/1.1 gets a chance too. */

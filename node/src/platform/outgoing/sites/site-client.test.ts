@@ -221,6 +221,8 @@ describe("over TLS", () => {
   test("a download has a wide window, until its connection carries more", async () => {
     const server = createSecureServer(pair);
     const windows: Record<string, unknown> = {};
+    const sizes: unknown[] = [];
+    server.on("session", (session) => session.on("remoteSettings", (next) => sizes.push(next.initialWindowSize)));
     server.on("stream", (stream: ServerHttp2Stream, { ":path": path = "" }) => {
       stream.on("error", () => undefined).respond();
       stream.session?.ping(() => {
@@ -239,6 +241,7 @@ describe("over TLS", () => {
     await open("open");
     await get(`${url}third`, client);
     expect(windows).toMatchObject({ "/film": 256 * 1024, "/second": 16 * 1024 ** 2, "/third": 256 * 1024 });
+    expect(sizes).toEqual([256 * 1024, 32 * 1024 ** 2, 16 * 1024 ** 2, 256 * 1024]);
   });
 
   test("a site at which HTTP/2 fails is asked with HTTP/1.1", async () => {
