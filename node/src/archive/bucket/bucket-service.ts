@@ -61,6 +61,8 @@ export interface RequestLimits {
   readonly signal: AbortSignal;
   /** Attempts for a request that got no response or was throttled. */
   readonly attempts: number;
+  /** A chunk of a download has to be valid only until the next one is requested. */
+  readonly isReused?: boolean;
 }
 
 /** Keys include the prefix. Every method throws {BucketError}, {PeerError}, or anything after the signal's abort. */

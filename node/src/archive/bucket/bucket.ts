@@ -74,7 +74,12 @@ export class Bucket implements AsyncDisposable {
    * @param from - the first byte that is wanted
    */
   read(object: StoredObject, signal: AbortSignal, from = 0): Readable {
-    return Readable.from(this.#chunks(object, from, signal), { objectMode: false });
+    return Readable.from(this.#chunks(object, from, limitsOf(signal)), { objectMode: false });
+  }
+
+  /** Like `read`, but **each chunk is valid only until the next one is requested**. */
+  reusedChunks(object: StoredObject, signal: AbortSignal): AsyncIterable<Buffer> {
+    return this.#chunks(object, 0, { ...limitsOf(signal), isReused: true });
   }
 
   /**
@@ -176,12 +181,13 @@ export class Bucket implements AsyncDisposable {
     }
   }
 
-  async *#chunks(object: StoredObject, from: number, signal: AbortSignal): AsyncGenerator<Buffer, void> {
+  async *#chunks(object: StoredObject, from: number, limits: RequestLimits): AsyncGenerator<Buffer, void> {
+    const { signal } = limits;
     let failures = 0;
     for (let at = from; at < object.sizeBytes;) {
       const start = at;
       try {
-        for await (const chunk of await this.#rest(object, at, signal)) {
+        for await (const chunk of await this.#rest(object, at, limits)) {
           at += chunk.length;
           failures = 0;
           yield chunk;
@@ -196,8 +202,8 @@ export class Bucket implements AsyncDisposable {
     }
   }
 
-  async #rest(object: ObjectVersion, start: number, signal: AbortSignal): Promise<AsyncIterable<Buffer>> {
-    const { status, body } = await this.#get(object, start === 0 ? undefined : { start }, limitsOf(signal));
+  async #rest(object: ObjectVersion, start: number, limits: RequestLimits): Promise<AsyncIterable<Buffer>> {
+    const { status, body } = await this.#get(object, start === 0 ? undefined : { start }, limits);
     if (start > 0 && status !== 206) throw refusal(this.#settings, status, "it does not support range requests");
     return body;
   }

@@ -3,15 +3,21 @@
  * hash.
  */
 import { createHash } from "node:crypto";
+import { MemoryPool } from "../../platform/lifecycle/memory-pool.ts";
+import type { StoredFiles } from "../services/stored-files.ts";
 import type { Bucket } from "./bucket.ts";
 import { BucketError } from "./errors.ts";
 
+const MIB = 1024 ** 2;
 /**
- * Held in memory for each file that is being sent. A service accepts at most 10,000 parts, and only the last may be
- * below 5 MiB.
+ * Two are held in memory for each file that is being sent. A service accepts at most 10,000 parts, and only the last
+ * may be below 5 MiB.
  */
-export const PART_BYTES = 8 * 1024 ** 2;
+export const PART_BYTES = 8 * MIB;
 const MAX_PARTS = 10_000;
+
+const chunkMemory = new MemoryPool(() => Buffer.allocUnsafe(2 * MIB));
+const partMemory = new MemoryPool((): Buffer[] => []);
 
 export interface SentFile {
   readonly key: string;
@@ -31,11 +37,22 @@ export async function sendFile(
   content: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): Promise<void> {
-  await bucket.write(key, inParts(verifyingHash(content, hash), partBytesOf(size)), signal);
+  const verified = verifyingHash(content, hash);
+  await partMemory.use((buffers) => bucket.write(key, inParts(verified, partBytesOf(size), buffers), signal));
 }
 
-/** Bytes of each part but the last of a file of this size. */
-export const partBytesOf = (size: number): number => Math.max(PART_BYTES, Math.ceil(size / MAX_PARTS));
+/** @throws as `sendFile` */
+export function sendStoredFile(
+  bucket: Pick<Bucket, "write">,
+  file: SentFile,
+  stored: Pick<StoredFiles, "read">,
+  signal: AbortSignal,
+): Promise<void> {
+  return chunkMemory.use(async (memory) => sendFile(bucket, file, await stored.read(file.hash, memory), signal));
+}
+
+/** Bytes of each part but the last of a file of this size. The `ETag` of stored objects depends on it. */
+export const partBytesOf = (size: number): number => Math.max(PART_BYTES, Math.ceil(size / MAX_PARTS / MIB) * MIB);
 
 /** @throws {BucketError} `NOT_THE_FILE` instead of ending, if the content does not match */
 async function* verifyingHash(content: AsyncIterable<Uint8Array>, hash: string): AsyncGenerator<Uint8Array, void> {
@@ -63,7 +80,7 @@ export async function fingerprint(
   const parts: Buffer[] = [];
   let part = createHash("md5");
   let held = 0;
-  for await (const chunk of content) {
+  for await (const chunk of cutAtParts(content, partBytes)) {
     // Large files take minutes, and a node that stops would wait for them.
     signal?.throwIfAborted();
     whole.update(chunk);
@@ -80,17 +97,40 @@ export async function fingerprint(
   return { etag: others.length === 0 ? first.toString("hex") : joined(), sha256: whole.digest("hex") };
 }
 
-/** A part ends with the chunk that makes it large enough. */
-export async function* inParts(content: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Buffer, void> {
-  let pending: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of content) {
-    pending.push(chunk);
+/**
+ * For `Bucket.write`. A part is overwritten when the next but one is requested. The content may reuse its chunks too.
+ *
+ * @param buffers - the two that alternate; they are added when they are needed
+ */
+export async function* inParts(
+  content: AsyncIterable<Uint8Array>,
+  partBytes: number,
+  buffers: Buffer[] = [],
+): AsyncGenerator<Buffer, void> {
+  let [turn, size] = [0, 0];
+  let part: Buffer = Buffer.alloc(0);
+  for await (const chunk of cutAtParts(content, partBytes)) {
+    const kept = buffers[turn];
+    part = kept?.length === partBytes ? kept : Buffer.allocUnsafe(partBytes);
+    buffers[turn] = part;
+    part.set(chunk, size);
     size += chunk.length;
     if (size < partBytes) continue;
-    yield Buffer.concat(pending);
-    pending = [];
-    size = 0;
+    yield part;
+    [turn, size] = [1 - turn, 0];
   }
-  if (size > 0) yield Buffer.concat(pending);
+  if (size > 0) yield part.subarray(0, size);
+}
+
+/** The same bytes, in chunks that each lie within one part. */
+async function* cutAtParts(content: AsyncIterable<Uint8Array>, partBytes: number): AsyncGenerator<Uint8Array, void> {
+  let position = 0;
+  for await (const chunk of content) {
+    for (let at = 0; at < chunk.length;) {
+      const cut = chunk.subarray(at, at + partBytes - (position % partBytes));
+      at += cut.length;
+      position += cut.length;
+      yield cut;
+    }
+  }
 }

@@ -20,10 +20,10 @@ afterEach(() => {
 
 const MIB = 1024 ** 2;
 
-/** A file of 4 MiB that was stored before the start. */
-async function storedFile({ isDamaged }: { readonly isDamaged: boolean }) {
+/** A file that was stored before the start. */
+async function storedFile({ isDamaged, size = 4 * MIB }: { readonly isDamaged: boolean; readonly size?: number }) {
   const dir = await tempDir("integrity");
-  const bytes = randomBytes(4 * MIB);
+  const bytes = randomBytes(size);
   const file = { hash: digestOf("sha256", bytes), size: bytes.length };
   if (isDamaged) bytes.writeUInt8(bytes.readUInt8(9) ^ 1, 9);
   const folder = join(dir.path, "share");
@@ -80,6 +80,20 @@ test("a download of a damaged file cannot be completed by resuming it", async ()
     if (received >= 3 * MIB) break;
   }
   await expect(stored.range(received, stored.file.size - received)).rejects.toMatchObject({ code: "BLOB_CORRUPT" });
+});
+
+test.each([false, true])("a small file is read once for a copy, and verified (damaged: %s)", async (isDamaged) => {
+  await using stored = await storedFile({ isDamaged, size: 1_000 });
+  const chunks: Buffer[] = [];
+  const copy = async () => {
+    for await (const chunk of await stored.integrity.read(stored.file, { isReused: true, memory: Buffer.alloc(600) }))
+      chunks.push(Buffer.from(chunk));
+  };
+  if (isDamaged) await expect(copy()).rejects.toMatchObject({ code: "BLOB_CORRUPT" });
+  else await copy();
+  expect(Buffer.concat(chunks)).toEqual(stored.bytes.subarray(0, isDamaged ? 900 : 1_000));
+  expect(stored.integrity.damaged.has(stored.file.hash)).toBe(isDamaged);
+  expect(stored.open).toHaveBeenCalledTimes(1);
 });
 
 test("small ranges cause no verification, and many ranges cause one", async () => {

@@ -39,6 +39,8 @@ interface ReadOptions {
   readonly range?: ByteRange | undefined;
   /** A chunk is valid only until the next one is requested. */
   readonly isReused: boolean;
+  /** Holds the reused chunks of a reader that keeps nothing unless it gets the whole file. */
+  readonly memory?: Buffer | undefined;
   /** Bypasses the caches. Its chunks are always reused. */
   readonly isUncached?: boolean;
 }
@@ -88,16 +90,17 @@ export class FileIntegrity {
    */
   async read(
     file: CatalogFile,
-    { range, isReused, isUncached = false }: ReadOptions,
+    { range, isReused, memory, isUncached = false }: ReadOptions,
   ): Promise<AsyncIterable<Uint8Array>> {
     const { hash, size } = file;
     const { start, end } = range ?? { start: 0, end: size - 1 };
     const isWhole = start === 0 && end === size - 1;
-    const state = await this.#usableState(file, isWhole);
+    const isCheckedFirst = size <= SMALL_BYTES && !(isWhole && memory !== undefined);
+    const state = await this.#usableState(file, isWhole, isCheckedFirst);
     const source = await this.#reporting(hash, state, this.#parts.blobs.open(hash));
     if (source.version !== undefined && source.version !== state?.version) this.#verified.delete(hash);
-    const cachedChunks = isReused ? reusedChunks : chunksBetween;
-    const chunks = isUncached ? uncachedChunks(source, state, start, end) : cachedChunks(source, start, end);
+    const cached = () => (isReused ? reusedChunks(source, start, end, memory) : chunksBetween(source, start, end));
+    const chunks = isUncached ? uncachedChunks(source, state, start, end) : cached();
     if (this.#isTrusted(hash, state)) return this.#watched(chunks, hash, state, false);
     const counted = state?.location.isLocal === true ? this.#counted(chunks, file, state, isWhole) : chunks;
     return this.#watched(isWhole ? verifiedChunks(counted, file) : counted, hash, state, isWhole);
@@ -257,15 +260,15 @@ export class FileIntegrity {
   }
 
   /** @throws {StorageError} if the file is missing or damaged, as far as that can be found out before it is sent */
-  async #usableState(file: CatalogFile, isWhole: boolean): Promise<StoredState | undefined> {
-    const { hash, size } = file;
+  async #usableState(file: CatalogFile, isWhole: boolean, isCheckedFirst: boolean): Promise<StoredState | undefined> {
+    const { hash } = file;
     const { blobs, damaged } = this.#parts;
     const state = await blobs.locations.stateOf(hash);
     const known = damaged.damageOf(hash);
     if (known !== undefined && known.version === state?.version && !mayPass(known)) throw known.error;
     const before = this.#verified.get(hash)?.version;
     const isChanged = state?.location.isLocal === true && before !== undefined && before !== state.version;
-    const isSmall = state?.location.isLocal === true && size <= SMALL_BYTES && !this.#isTrusted(hash, state);
+    const isSmall = state?.location.isLocal === true && isCheckedFirst && !this.#isTrusted(hash, state);
     const isDoubtful = known !== undefined || presenceError(file, state) !== undefined;
     if (!isDoubtful && !isSmall && !(isChanged && !isWhole)) return state;
     await this.#joinCheck(hash, isDoubtful ? "stored" : "served");

@@ -28,8 +28,13 @@ export interface StoredFiles {
   readonly onVerified: (listener: (hash: string) => void) => void;
   /** The files on the volume, in no particular order. */
   listLocal(): AsyncIterable<LocalBlob>;
-  /** The stored bytes. @throws {StorageError} if the file is missing or damaged: here, or before the last chunk */
-  read(hash: string): Promise<AsyncIterable<Uint8Array>>;
+  /**
+   * The stored bytes.
+   *
+   * @param memory - holds the chunks, so that each is valid only until the next one is requested
+   * @throws {StorageError} if the file is missing or damaged: here, or before the last chunk
+   */
+  read(hash: string, memory?: Buffer): Promise<AsyncIterable<Uint8Array>>;
   /** Its size when it was received; `undefined` if no collection holds it. */
   sizeOf(hash: string, signal: AbortSignal): Promise<number | undefined>;
   /** A path to copy it from, if it is on the volume. */

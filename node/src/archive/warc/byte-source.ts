@@ -173,17 +173,24 @@ export async function* chunksBetween(source: FileSource, start: number, end: num
  * Like `chunksBetween`, but **each chunk is valid only until the next iteration**: two buffers alternate, and one is
  * filled while the consumer has the other. With a new buffer per chunk, garbage collection takes a third of the CPU
  * time of sending a file.
+ *
+ * @param memory - its halves are the buffers
  */
-export async function* reusedChunks(source: FileSource, start: number, end: number): AsyncGenerator<Uint8Array, void> {
-  const bufferBytes = Math.min(SENT_BYTES, end + 1 - start);
-  const buffers = [Buffer.allocUnsafeSlow(bufferBytes), Buffer.allocUnsafeSlow(bufferBytes)] as const;
+export async function* reusedChunks(
+  source: FileSource,
+  start: number,
+  end: number,
+  memory?: Buffer,
+): AsyncGenerator<Uint8Array, void> {
+  const bufferBytes = memory === undefined ? Math.min(SENT_BYTES, end + 1 - start) : memory.length / 2;
+  const half = (at: number): Buffer => memory?.subarray(at, at + bufferBytes) ?? Buffer.allocUnsafeSlow(bufferBytes);
   const read = (at: number, buffer: Uint8Array) => {
     const reading = readInto(source, at, buffer.subarray(0, Math.max(0, end + 1 - at)));
     // The error is thrown when the promise is awaited.
     reading.catch(() => undefined);
     return reading;
   };
-  let [buffer, spare]: readonly [Buffer, Buffer] = buffers;
+  let [buffer, spare]: readonly [Buffer, Buffer] = [half(0), half(bufferBytes)];
   let next = read(start, buffer);
   try {
     for (let at = start; at <= end;) {

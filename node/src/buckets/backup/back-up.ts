@@ -10,7 +10,7 @@ import type { Bucket } from "../../archive/bucket/bucket.ts";
 import { copyConcurrently } from "../../archive/bucket/copy-concurrently.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
 import { openBucketOfSecret } from "../../archive/bucket/open-bucket.ts";
-import { inParts, PART_BYTES, sendFile } from "../../archive/bucket/send-file.ts";
+import { inParts, PART_BYTES, sendStoredFile } from "../../archive/bucket/send-file.ts";
 import { journalPart } from "../../archive/catalog/journal-state.ts";
 import { keyOf } from "../../archive/catalog/superseded-lines.ts";
 import { withdrawalLine } from "../../archive/history/encode.ts";
@@ -254,7 +254,7 @@ async function send(
 ): Promise<"done" | "gone" | "damaged" | "left"> {
   if (place.includeInPlace !== true && (await stored.sourceOf(hash)) !== undefined) return "left";
   try {
-    await sendFile(bucket, { key: fileKey(own.nodeId, hash), hash, size }, await stored.read(hash), signal);
+    await sendStoredFile(bucket, { key: fileKey(own.nodeId, hash), hash, size }, stored, signal);
     sent(size);
     return "done";
   } catch (error) {

@@ -2,7 +2,7 @@
  * Reads the journal of the archive or of a backup: which files are stored, and which were withdrawn or moved during a backup.
  */
 
-import { open, stat } from "node:fs/promises";
+import { stat } from "node:fs/promises";
 import type { Readable } from "node:stream";
 import { inParts, PART_BYTES } from "../../archive/bucket/send-file.ts";
 import type { Edit, JournalEntry } from "../../archive/catalog/journal.ts";
@@ -14,6 +14,7 @@ import { type Added, type FileEvent, type FileState, fileState } from "../../arc
 import { historyOf, isFileEvent, mergeHistory, onlyRestrictions, subjectKey } from "../../archive/history/merge.ts";
 import { readJournal } from "../../archive/history/merge-journal.ts";
 import { outcomesOf } from "../../archive/history/merge-outcome.ts";
+import { openFileSource, reusedChunks } from "../../archive/warc/index.ts";
 import { latestVersions } from "../../archive/withdrawals/replacements.ts";
 
 /** Sizes of the files that some collection holds, by hash. */
@@ -86,34 +87,23 @@ interface ChangedFiles {
   readonly leftOut?: string;
 }
 
-/**
- * The journal up to a position, followed by some later lines, in parts for `Bucket.write`. A part is overwritten when the
- * next but one is requested: new buffers would keep about 60 MB of garbage.
- */
-export async function* journalOfBackup(
+/** The journal up to a position, followed by some later lines, in parts for `Bucket.write`. */
+export function journalOfBackup(
   journal: string,
   end: number,
   changed: ChangedFiles = { gone: new Set(), added: new Set() },
 ): AsyncGenerator<Buffer, void> {
-  const whole = Math.floor(end / PART_BYTES);
-  const buffers: Buffer[] = [];
-  await using file = await open(journal);
-  for (let index = 0; index < whole; index += 1) {
-    const part = buffers[index % 2] ?? Buffer.allocUnsafe(PART_BYTES);
-    buffers[index % 2] = part;
-    for (let at = 0; at < PART_BYTES;) {
-      const { bytesRead } = await file.read(part, at, PART_BYTES - at, index * PART_BYTES + at);
-      if (bytesRead === 0) throw new Error("the journal has become shorter during the backup");
-      at += bytesRead;
+  async function* content(): AsyncGenerator<Uint8Array, void> {
+    let left = end;
+    for await (const chunk of reusedChunks(await openFileSource(journal), 0, end - 1)) {
+      left -= chunk.length;
+      yield chunk;
     }
-    yield part;
-  }
-  async function* rest(): AsyncGenerator<Buffer, void> {
-    yield* journalPart(journal, whole * PART_BYTES, end) as AsyncIterable<Buffer>;
+    if (left > 0) throw new Error("the journal has become shorter during the backup");
     if (changed.leftOut) yield Buffer.from(changed.leftOut);
     yield* linesAfter(journal, end, changed);
   }
-  yield* inParts(rest(), PART_BYTES);
+  return inParts(content(), PART_BYTES);
 }
 
 /**

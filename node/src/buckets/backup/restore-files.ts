@@ -32,14 +32,14 @@ async function download(
 }
 
 interface Fetching {
-  readonly bucket: Pick<Bucket, "read">;
+  readonly bucket: Pick<Bucket, "reusedChunks">;
   readonly blobs: BlobStore;
   readonly hash: string;
   readonly object: StoredObject;
 }
 
 export async function fetchFile({ bucket, blobs, hash, object }: Fetching, signal: AbortSignal): Promise<void> {
-  const received = await blobs.receive(bucket.read(object, signal), signal);
+  const received = await blobs.receive(bucket.reusedChunks(object, signal), signal);
   if (received.hash !== hash) {
     await received.discard({ named: false });
     throw new BackupError("NOT_AS_STORED", { key: object.key });

@@ -2,7 +2,7 @@
 import type { StoredFiles } from "../../archive/archive.ts";
 import type { Bucket, StoredObject } from "../../archive/bucket/bucket.ts";
 import { BucketError } from "../../archive/bucket/errors.ts";
-import { fingerprint, sendFile } from "../../archive/bucket/send-file.ts";
+import { fingerprint, sendStoredFile } from "../../archive/bucket/send-file.ts";
 import type { OffloadMark } from "../../archive/locations/offload-mark.ts";
 import { StorageError } from "../../archive/storage/errors.ts";
 import type { Logger } from "../../platform/observability/logging.ts";
@@ -47,7 +47,7 @@ export class BucketCopies {
     const { bucket, stored, sent } = this.#deps;
     const key = this.keyOf(hash);
     const isSent = await this.#unlessAtFault(hash, async () => {
-      await sendFile(bucket, { key, hash, size }, await stored.read(hash), signal);
+      await sendStoredFile(bucket, { key, hash, size }, stored, signal);
       return true;
     });
     if (isSent === undefined) return undefined;

@@ -52,11 +52,11 @@ export function storedFiles({ index, blobs, ingest, integrity, volume, fileEvent
     check: (hash, signal, isComplete) => unlessAborted(integrity.check(hash, isComplete), signal),
     onVerified: (listener) => integrity.onVerified(listener),
     listLocal: () => blobs.listLocal(),
-    read: async (hash) => {
+    read: async (hash, memory) => {
       // A file is on the volume, and in the journal, a moment before it is in the catalog.
       const size = (await sizeOf(hash)) ?? (await blobs.locations.stateOf(hash))?.size;
       if (size === undefined) throw new StorageError("BLOB_MISSING", { hash });
-      return integrity.read({ hash, size }, { isReused: false });
+      return integrity.read({ hash, size }, { isReused: memory !== undefined, memory });
     },
     sizeOf,
     placesOf: (hash) => placesToShare(blobs.locations.inPlace, hash),

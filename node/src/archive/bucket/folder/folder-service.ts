@@ -10,6 +10,7 @@ import { isNotResponding } from "../../locations/errors.ts";
 import { callFolder, relayFolderCalls } from "../../locations/folders/folder-access.ts";
 import { DENIED, NO_MARKER, type OBJECT_CALLS } from "../../locations/folders/object-calls.ts";
 import { MARKER } from "../../locations/folders/object-names.ts";
+import { copyBytes, PIECE_BYTES, sharedMemory } from "../../locations/folders/shared-memory.ts";
 import type { InputOf, ResultOf } from "../../locations/folders/system-calls.ts";
 import type {
   BucketService,
@@ -21,8 +22,6 @@ import type {
 } from "../bucket-service.ts";
 import { BucketError } from "../errors.ts";
 
-/** The work of one call, which a slow share must finish within the time limit of `FolderGate`. */
-const PIECE_BYTES = 2 * 1024 ** 2;
 const KEYS_PER_CALL = 32;
 /** How long a write that was cancelled waits for the removal of its draft. */
 const DISCARD_MS = 1_000;
@@ -59,11 +58,12 @@ export class FolderService implements BucketService {
 
   async get({ key, etag }: ObjectVersion, range: ObjectRange | undefined, limits: RequestLimits): Promise<Download> {
     const { start = 0, end = Number.POSITIVE_INFINITY } = range ?? {};
+    const memory = limits.isReused === true ? sharedMemory.take() : undefined;
     const read = async (position: number) => {
       const length = Math.min(PIECE_BYTES, end + 1 - position);
       // Whole objects are read to verify them.
       const isDirect = range === undefined;
-      const piece = await this.#call("readObject", { key, position, length, isDirect }, limits.signal);
+      const piece = await this.#call("readObject", { key, position, length, isDirect, memory }, limits.signal);
       if (piece?.etag !== etag) throw new BucketError("CHANGED", { key });
       return piece;
     };
@@ -72,8 +72,9 @@ export class FolderService implements BucketService {
       for (let { bytes } = first, at = start; bytes.length > 0; { bytes } = await read(at)) {
         at += bytes.length;
         yield Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-        if (at > end || at >= first.sizeBytes) return;
+        if (at > end || at >= first.sizeBytes) break;
       }
+      if (memory !== undefined) sharedMemory.giveBack(memory);
     }
     return { status: range === undefined ? 200 : 206, body: body() };
   }
@@ -88,9 +89,11 @@ export class FolderService implements BucketService {
     const draft = { key, draft: randomUUID() };
     let position = 0;
     try {
-      for await (const bytes of piecesOf(parts)) {
-        await this.#call("writeDraft", { ...draft, position, bytes }, signal);
-        position += bytes.length;
+      for await (const piece of piecesOf(parts)) {
+        await sharedMemory.use((memory) =>
+          this.#call("writeDraft", { ...draft, position, bytes: copyBytes(piece, memory, piece.length) }, signal),
+        );
+        position += piece.length;
       }
       await this.#call("commitDraft", { ...draft, sizeBytes: position }, signal);
     } catch (error) {
@@ -125,12 +128,10 @@ export class FolderService implements BucketService {
   }
 }
 
-/** Copies, because a thread would get the whole buffer behind a view. An empty part gives an empty piece. */
+/** An empty part gives an empty piece. */
 async function* piecesOf(parts: AsyncIterable<Buffer> | Buffer[]): AsyncGenerator<Uint8Array, void> {
   for await (const part of parts) {
-    for (let at = 0; at === 0 || at < part.length; at += PIECE_BYTES) {
-      yield new Uint8Array(part.subarray(at, at + PIECE_BYTES));
-    }
+    for (let at = 0; at === 0 || at < part.length; at += PIECE_BYTES) yield part.subarray(at, at + PIECE_BYTES);
   }
 }
 

@@ -1,10 +1,10 @@
 /** An open file in the folder of a source. Its bytes come from another thread, through shared memory. */
-import { trimWhenIdle } from "../../../platform/lifecycle/idle-memory.ts";
 import { Semaphore } from "../../../platform/limits/semaphore.ts";
 import { perThread } from "../../../platform/threads/this-thread.ts";
 import { type ByteSource, type FileSource, READ_BYTES } from "../../warc/index.ts";
 import { callFolder } from "./folder-access.ts";
 import { CALLS_PER_FOLDER } from "./folder-gate.ts";
+import { copyBytes, sharedMemory } from "./shared-memory.ts";
 import type { InputOf } from "./system-calls.ts";
 
 export interface FolderFile {
@@ -15,8 +15,6 @@ export interface FolderFile {
 
 /** Reads that wait for their turn take no memory. */
 const turns = perThread(() => new Semaphore(CALLS_PER_FOLDER));
-const spareMemory: Buffer<SharedArrayBuffer>[] = [];
-const dropSpareMemory = (): void => void spareMemory.splice(0);
 
 /**
  * It and its reads throw as `callFolder`.
@@ -28,17 +26,15 @@ export async function openFolderFile(input: InputOf<"open">, changed?: () => Err
   const { fd, size, version } = await callFolder("open", input);
   let isClosed = false;
   let readers = 0;
-  trimWhenIdle(dropSpareMemory);
 
   const readPart = async (position: number, target: Uint8Array): Promise<number> => {
     using _turn = await turns().acquire(root);
-    // Not reused after a failure, because a blocked thread may still write into it.
-    const shared = spareMemory.pop() ?? Buffer.from(new SharedArrayBuffer(READ_BYTES));
-    const length = Math.min(target.length, shared.length);
-    const result = await callFolder("read", { root, path, fd, position, length, memory: shared.buffer });
-    // `copy` and `set` read shared memory byte by byte unless both sides are aligned. `fill` uses `memcpy`.
-    Buffer.from(target.buffer, target.byteOffset, result.bytesRead).fill(shared);
-    spareMemory.push(shared);
+    const length = Math.min(target.length, READ_BYTES);
+    const result = await sharedMemory.use(async (shared) => {
+      const read = await callFolder("read", { root, path, fd, position, length, memory: shared.buffer });
+      copyBytes(shared, target, read.bytesRead);
+      return read;
+    });
     if (changed !== undefined && result.version !== version) throw changed();
     return result.bytesRead;
   };

@@ -44,6 +44,8 @@ interface Reading extends Target {
   readonly length: number;
   /** Ask the file server, and not this machine's cache, where the file system allows it. */
   readonly isDirect: boolean;
+  /** Gets the bytes in place of a new buffer. */
+  readonly memory?: Uint8Array<SharedArrayBuffer> | undefined;
 }
 
 /** The `code` of the error that every step throws without the marker. */
@@ -138,11 +140,12 @@ function listKeys({ root, key: beginning }: Target): readonly string[] {
 }
 
 /** The size and the `etag` are those after the read. */
-function readObject({ root, key, position, length, isDirect }: Reading) {
+function readObject({ root, key, position, length, isDirect, memory }: Reading) {
   const read = (flags: number) =>
     withFile(pathOf(root, key), constants.O_RDONLY | constants.O_NONBLOCK | flags, (fd) => {
-      const bytes = new Uint8Array(Math.max(0, Math.min(length, fstatSync(fd).size - position)));
-      const bytesRead = readSync(fd, bytes, 0, bytes.length, position);
+      const wanted = Math.max(0, Math.min(length, fstatSync(fd).size - position));
+      const bytes = memory ?? new Uint8Array(wanted);
+      const bytesRead = readSync(fd, bytes, 0, wanted, position);
       const stats = fstatSync(fd);
       return { bytes: bytes.subarray(0, bytesRead), sizeBytes: stats.size, etag: etagOf(stats) };
     });
