@@ -16,6 +16,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly run: () => Promi
   "old-archive": () => import("./old-archive.ts"),
   everyday: () => import("./everyday.ts"),
   "shared-engines": () => import("./shared-engines.ts"),
+  backup: () => import("./backup.ts"),
   restore: () => import("./restore.ts"),
   "reader-start": () => import("./reader-start.ts"),
   relevance: () => import("./relevance.ts"),
