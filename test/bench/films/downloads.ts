@@ -23,7 +23,7 @@ const curl = (url: string): Promise<unknown> =>
 
 export async function downloads(): Promise<string> {
   await using site = new Worker(new URL("./far-site.worker.ts", import.meta.url), { workerData: SITE });
-  const [port] = await once(site, "message");
+  const [port] = (await once(site, "message")) as [number];
   const clients = [crawler, curl].map((download) => ({ download, rates: [] as number[] }));
   for (let round = 0; round < ROUNDS; round += 1) {
     for (const { download, rates } of clients) {

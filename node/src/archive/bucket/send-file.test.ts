@@ -17,7 +17,7 @@ test("a part stays as it is while the next one is filled", async () => {
   const pairs: string[] = [];
   let previous: Buffer | undefined;
   for await (const part of inParts(throughOneBuffer(Buffer.from("abcdefghij"), 4), 3)) {
-    pairs.push(`${previous ?? ""} ${part}`);
+    pairs.push(`${previous?.toString() ?? ""} ${part.toString()}`);
     previous = part;
   }
   expect(pairs).toEqual([" abc", "abc def", "def ghi", "ghi j"]);
