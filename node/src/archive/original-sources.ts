@@ -19,7 +19,10 @@ export function originalSources(
       const now = currentCaller();
       const isAllowed =
         now !== undefined && access.isReadable(now, collection) && watched.get(collection)?.() === false;
-      if (!isAllowed) throw new AccessError("CONTENT_RESTRICTED", { collection });
+      if (isAllowed) return;
+      // A watch reports each change only once, and several callers may ask.
+      watched.delete(collection);
+      throw new AccessError("CONTENT_RESTRICTED", { collection });
     };
     return { collections, confirm };
   };

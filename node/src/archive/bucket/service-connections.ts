@@ -36,7 +36,12 @@ export class ServiceConnections {
     this.#authorities = await optionalSetting(this.#folder, "ca.crt");
     // A retry can come minutes after the first attempt, and would overwrite what the successor has written since.
     if (signal instanceof AbortSignal && WRITES.has(request.method)) await this.#fence?.whenWritable(signal);
-    return this.#client.send(request, signal instanceof AbortSignal ? signal : AbortSignal.timeout(UNSIGNALLED_MS));
+    // Without TLS, a socket goes on reading the body after an early refusal, when its memory may hold another file.
+    const body = request.body && request.url.startsWith("http:") ? Buffer.from(request.body) : request.body;
+    return this.#client.send(
+      { ...request, body },
+      signal instanceof AbortSignal ? signal : AbortSignal.timeout(UNSIGNALLED_MS),
+    );
   }
 
   /** Aborts running requests. */

@@ -70,6 +70,11 @@ test("a document that cannot be read is a gap between the pages around it", asyn
   expect(rows).toEqual(["text a", "gap b", "text c"]);
 });
 
+test("bodies without rows end a group too", async () => {
+  const others = Array.from({ length: 4 }, (_none, at) => page(`${at}`, "1".repeat(600_000), "application/json"));
+  expect((await exported("links", [page("a", "<a href=b>"), ...others])).groups).toEqual([["link a"], []]);
+});
+
 test("an image is not read", async () => {
   const pages = [page("a"), page("b", "unreachable", "image/png"), page("c")];
   expect(await exported("texts", pages)).toMatchObject({ groups: [["text a", "text c"]], failure: undefined });

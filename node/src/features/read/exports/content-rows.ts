@@ -52,7 +52,7 @@ interface ReadBody {
   readonly body: TextBody;
 }
 
-type Read = ReadBody | { readonly rows: Rows } | { readonly failure: unknown };
+type Read = ReadBody | { readonly rows: Rows; readonly bytesRead?: number } | { readonly failure: unknown };
 
 const STEPS: { readonly [Kind in keyof Contents]: Steps<Contents[Kind]> } = {
   texts: {
@@ -89,10 +89,10 @@ const linkRows = (
 
 const gap = (origin: Origin, reason: GapReason): ExportRow => ({ kind: "gap", ...origin, reason });
 
-/** A group ends with the body that exceeds one of these, or with a document. */
+/** A group ends with the opened capture that exceeds one of these. A document is in a group of its own. */
 const GROUP = { bodies: 64, bytes: 1024 ** 2 } as const;
 
-/** Yields the items in order and in groups, each with its rows. Nothing is held or read between two groups. */
+/** Yields the items in order and in groups, each with its rows. No body is held or read between two groups. */
 export async function* contentRows<Item extends WithCapture, Kind extends keyof Contents>(
   kind: Kind,
   items: readonly Item[],
@@ -100,9 +100,12 @@ export async function* contentRows<Item extends WithCapture, Kind extends keyof 
 ): AsyncGenerator<readonly (readonly [Item, Rows])[], void> {
   /** The end of a group whose extraction has failed. Its captures are tried one by one. */
   let suspectsEnd = 0;
+  /** What the thread leaves of a group is read again, so the next group is no larger than what it took. */
+  let limit = items.length;
   for (let at = 0; at < items.length;) {
-    const rest = items.slice(at, at < suspectsEnd ? at + 1 : undefined);
-    const { results, suspects = 0 } = await firstRows(kind, rest, source);
+    const rest = items.slice(at, at + (at < suspectsEnd ? 1 : limit));
+    const { results, suspects = 0, isCut } = await firstRows(kind, rest, source);
+    limit = isCut === true ? results.length : Math.min(2 * limit, items.length);
     suspectsEnd = Math.max(suspectsEnd, at + suspects);
     at += results.length;
     yield results.flatMap((result, index) => ("rows" in result && rest[index] ? [[rest[index], result.rows]] : []));
@@ -115,7 +118,11 @@ async function firstRows<Item extends WithCapture, Kind extends keyof Contents>(
   kind: Kind,
   items: readonly Item[],
   source: ContentSource<Item>,
-): Promise<{ readonly results: readonly Exclude<Read, ReadBody>[]; readonly suspects?: number }> {
+): Promise<{
+  readonly results: readonly Exclude<Read, ReadBody>[];
+  readonly suspects?: number;
+  readonly isCut?: boolean;
+}> {
   const { reader, signal } = source;
   using _admitted = await reader.admit(signal);
   const group = await readGroup(STEPS[kind], items, source);
@@ -136,7 +143,7 @@ async function firstRows<Item extends WithCapture, Kind extends keyof Contents>(
     if (result === undefined) break;
     results.push(result);
   }
-  return { results };
+  return { results, isCut: results.length < group.length };
 }
 
 function withContent<Content extends { readonly isCut: boolean }>(
@@ -160,15 +167,22 @@ async function readGroup<Item extends WithCapture>(
   const group: Read[] = [];
   let [bodies, bytes] = [0, 0];
   for (const item of items) {
+    if (bodies > 0 && isDocument(item.capture.mime.toLowerCase())) break;
     const read = await readCapture(steps, item.capture, source, () => source.open(item, openFile));
     group.push(read);
-    if ("rows" in read) continue;
-    if ("failure" in read) break;
+    const size = sizeOf(read);
+    if (size === undefined) continue;
     bodies += 1;
-    bytes += read.body.input.body.length;
-    if (bodies >= GROUP.bodies || bytes >= GROUP.bytes || isDocument(read.body.input.mime)) break;
+    bytes += size;
+    if (bodies >= GROUP.bodies || bytes >= GROUP.bytes) break;
   }
   return group;
+}
+
+/** @returns `undefined` if the capture was not opened, and infinity if it ends its group */
+function sizeOf(read: Read): number | undefined {
+  if ("rows" in read) return read.bytesRead;
+  return "failure" in read || isDocument(read.body.input.mime) ? Number.POSITIVE_INFINITY : read.body.input.body.length;
 }
 
 /** Opens the first files only once, and leaves it to the stack to close them. */
@@ -195,9 +209,9 @@ async function readCapture(
   try {
     await using raw = await open();
     const body = await textBodyOf(raw, origin.url);
-    if (body === undefined) return { rows: [] };
+    if (body === undefined) return { rows: [], bytesRead: 0 };
     const rows = steps.ofBody(origin, body);
-    return rows === undefined ? { origin, capture, body } : { rows };
+    return rows === undefined ? { origin, capture, body } : { rows, bytesRead: body.input.body.length };
   } catch (error) {
     signal.throwIfAborted();
     return failed(origin, error);
@@ -213,7 +227,7 @@ function mayHaveContent(capture: StoredCapture, url: string): boolean {
 
 function failed(origin: Origin, error: unknown): Exclude<Read, ReadBody> {
   const reason = gapReasonOf(error);
-  return reason === undefined ? { failure: error } : { rows: [gap(origin, reason)] };
+  return reason === undefined ? { failure: error } : { rows: [gap(origin, reason)], bytesRead: 0 };
 }
 
 /** `undefined` for a failure that is not that of one capture, such as an unreachable bucket. It ends the export. */

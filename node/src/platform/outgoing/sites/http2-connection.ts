@@ -18,6 +18,7 @@ import { endedFailure, siteFailure } from "./site-failure.ts";
 /**
  * A response gets a half to a whole window per round trip, and may hold a window in memory. One size applies to all responses of a
  * connection. So only a few connections are wide, while they carry a download and little else, and their responses divide `wide`.
+ * One counts as wide until its responses have ended, because they keep what they have received.
  * The window of the connection holds no memory; it must not be the limit.
  */
 const WINDOW_BYTES = { stream: 256 * 1024, wide: 32 * 1024 ** 2, connection: 64 * 1024 ** 2 };
@@ -94,6 +95,7 @@ export class Http2Connection implements Connection {
     stream.once("close", () => {
       this.#running -= 1;
       if (this.#running > 0) return;
+      wide.delete(this.#session);
       this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
       this.#narrow();
     });
@@ -119,7 +121,6 @@ export class Http2Connection implements Connection {
   #resize(): void {
     this.#windowBytes = this.#allowedBytes;
     if (this.#windowBytes > WINDOW_BYTES.stream) wide.add(this.#session);
-    else wide.delete(this.#session);
     if (this.isReady) this.#session.settings({ initialWindowSize: this.#windowBytes });
   }
 
