@@ -17,6 +17,13 @@ COMPRESS_PRECOMPILERS = [("text/x-scss", f"{sys.executable} -m pysassc {{infile}
 HAYSTACK_CONNECTIONS = {"default": {"ENGINE": "haystack.backends.simple_backend.SimpleEngine"}}
 Q_CLUSTER = {"orm": "default", "retry": 60, "timeout": 30}
 LOGIN_URL, LOGOUT_URL = "account_login", "account_logout"
+# The Django that HyperKitty allows cannot copy a context since Python 3.14.
+from django.template.context import BaseContext
+def copied(context):
+    duplicate = object.__new__(type(context))
+    duplicate.__dict__.update(context.__dict__, dicts=context.dicts[:])
+    return duplicate
+BaseContext.__copy__ = copied
 # There is no Mailman, and no Gravatar.
 MAILMAN_REST_API_URL, MAILMAN_REST_API_USER, MAILMAN_REST_API_PASS = "none://mailman", "", ""
 HYPERKITTY_BATCH_MODE, HYPERKITTY_ENABLE_GRAVATAR, FILTER_VHOST = True, False, False`;

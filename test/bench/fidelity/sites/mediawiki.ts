@@ -40,6 +40,8 @@ $wgEnableUploads = true;
 $wgUsePathInfo = true;
 $wgArticlePath = "/index.php/$1";
 $wgJobRunRate = 0;
+# The cached main page would link to the chapters as to missing pages.
+$wgParserCacheType = CACHE_NONE;
 wfLoadExtension("MultimediaViewer", "$IP/extensions-core/MultimediaViewer/extension.json");
 $wgExtensionAssetsPath = "/extensions-core";
 `;
