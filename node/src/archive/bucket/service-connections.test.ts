@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:net";
+import { createServer, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { ServiceConnections } from "./service-connections.ts";
@@ -11,7 +11,7 @@ test("a request that was refused early does not send what its memory holds later
   const body = Buffer.alloc(32 * 1024 ** 2, 0);
   const url = `http://127.0.0.1:${(server.address() as { port: number }).port}/`;
   const sending = connections.send({ method: "PUT", url, headers: {}, body }, undefined);
-  const [socket] = await once(server, "connection");
+  const [socket] = (await once(server, "connection")) as [Socket];
   await once(socket, "readable");
   socket.write("HTTP/1.1 503 Slow\r\ncontent-length: 0\r\n\r\n");
   expect((await sending).status).toBe(503);

@@ -46,6 +46,6 @@ export type {
 } from "./record.ts";
 export { detectCompression, type OpenedRecord, readArchive, readEntryGroups, readRecordAt } from "./record-reader.ts";
 export { recordStart } from "./record-start.ts";
-export { hasDictionary, type MarkedRecord, withoutRecords } from "./without-records.ts";
+export { hasDictionary, withoutRecords } from "./without-records.ts";
 export { zlibResult } from "./zlib-result.ts";
 export { looksLikeZstd } from "./zstd-frames.ts";
