@@ -42,6 +42,7 @@ interface RecordIdParts {
 
 const PAUSE_MS = 1_000;
 const RETRY_MS = 60_000;
+const FILES_PER_PASS = 100;
 const IDS_PER_WRITE = 5_000;
 /** A line of the journal may have 256 KiB. */
 const EDIT_CHARS = 32_000;
@@ -126,15 +127,18 @@ export class RecordIds extends BackgroundTask {
     else this.#failed.add(collection);
   }
 
-  /** Reads the collection's other files, until no orphan is in doubt. */
+  /** Reads some of the collection's other files. That starts another pass, while any orphan is in doubt. */
   async #findOtherPages(collection: string, signal: AbortSignal): Promise<void> {
     const { index } = this.#parts;
-    for (let after = 0; this.#incomplete.has(collection) && (await index.read("hasDoubted", collection, signal));) {
+    if (!this.#incomplete.has(collection)) return;
+    for (let [after, read] = [0, 0]; read < FILES_PER_PASS;) {
       const file = await index.read("nextUnidentified", { collection, after }, signal);
       if (file === undefined) return;
-      const isRead = await unlessAborted(this.#identifyOnce({ collection, hash: file.hash }, file.size), signal);
-      if (!isRead) this.#failed.add(collection);
       after = file.sequence;
+      if (!(await unlessAborted(this.#identifyOnce({ collection, hash: file.hash }, file.size), signal)))
+        this.#failed.add(collection);
+      else if (await index.read("hasDoubted", collection, signal)) read += 1;
+      else return;
     }
   }
 
@@ -234,10 +238,14 @@ export class RecordIds extends BackgroundTask {
     if ((await index.read("unidentified", { collection, hashes: [hash] }, signal)).length === 0) return true;
     const records = await parser.findIds(hash, size, signal).catch((err: unknown) => {
       signal.throwIfAborted();
-      logger.warn({ err, collection, hash }, "cannot read the record ids of a file with a withdrawn page; will retry");
+      logger.warn(
+        { err, collection, hash },
+        "cannot read the record ids of a file that may have the page of a hidden record; will retry",
+      );
       this.#retryAtMs.set(hash, performance.now() + 10 * RETRY_MS);
     });
     if (!records) return false;
+    this.#retryAtMs.delete(hash);
     const ids = records.flatMap(({ id, pages }) => pages.map((page) => recordId(id, page)));
     for (let at = 0; at < ids.length; at += IDS_PER_WRITE)
       await index.identify({ collection, ids: ids.slice(at, at + IDS_PER_WRITE) });

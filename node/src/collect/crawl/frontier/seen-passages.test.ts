@@ -31,6 +31,7 @@ test.each([
   ["ages", table('Ann,<a title="at 12:34:30">40 seconds</a>'), table("Ann,2 minutes ago"), false],
   ["other measurements in seconds", table("Ann,40 seconds"), table("Ann,41 seconds"), true],
   ["other results in a row", table("Ann finished in 40 s"), table("Ann finished in 41 s"), true],
+  ["other times of a query", table("Query 7 took 12 ms"), table("Query 7 took 950 ms"), true],
   ["other seconds in a text", "<p>Boil for 40 seconds", "<p>Boil for 50 seconds", true],
   ["its own order as a file", '<a href="t.csv?by=x&sort=a">CSV</a>', '<a href="t.csv?by=x&sort=b">CSV</a>', false],
   ["a footer in a row", table("Page generated in 0.031 seconds"), table("Page generated in 12 ms"), false],

@@ -32,9 +32,9 @@ const DIGIT = /\d/;
 const AGE = /\b\d{1,3} (?:second|minute|hour)s? ago/gi;
 /** An age only in an element that states its time, as trackers write it. Elsewhere it is a measurement. */
 const SECONDS = /\b\d\d? seconds?\b(?: ago)?/gi;
-/** How long the request took. In a row, only with a word of `FOOTER`. */
+/** How long the request took. In a row, only in a `FOOTER`. */
 const DURATION = /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/gi;
-const FOOTER = /\b(?:page|generated|rendered|executed|served|quer(?:y|ies))\b/i;
+const FOOTER = /\bpage (?:was )?(?:generated|rendered|served|created|processed) in\b/i;
 const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;
 /** Time zones differ by multiples of it. */
 const ZONE_SECONDS = 900;

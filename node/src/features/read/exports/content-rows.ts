@@ -89,7 +89,7 @@ const linkRows = (
 
 const gap = (origin: Origin, reason: GapReason): ExportRow => ({ kind: "gap", ...origin, reason });
 
-/** A group ends with the opened capture that exceeds one of these. A document is in a group of its own. */
+/** A group ends with the opened capture that exceeds one of these, and before and after a document. */
 const GROUP = { bodies: 64, bytes: 1024 ** 2 } as const;
 
 /** Yields the items in order and in groups, each with its rows. No body is held or read between two groups. */

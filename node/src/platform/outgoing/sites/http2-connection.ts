@@ -18,7 +18,7 @@ import { endedFailure, siteFailure } from "./site-failure.ts";
 /**
  * A response gets a half to a whole window per round trip, and may hold a window in memory. One size applies to all responses of a
  * connection. So only a few connections are wide, while they carry a download and little else, and their responses divide `wide`.
- * One counts as wide until its responses have ended, because they keep what they have received.
+ * One counts as wide until those responses have ended, because they keep what they have received.
  * The window of the connection holds no memory; it must not be the limit.
  */
 const WINDOW_BYTES = { stream: 256 * 1024, wide: 32 * 1024 ** 2, connection: 64 * 1024 ** 2 };
@@ -33,7 +33,9 @@ export class Http2Connection implements Connection {
   readonly #session: ClientHttp2Session;
   readonly #avoid: () => void;
   #isUsed = false;
-  #running = 0;
+  readonly #running = new Set<ClientHttp2Stream>();
+  /** Those that have had a wide window. */
+  readonly #widened = new Set<ClientHttp2Stream>();
   #windowBytes = WINDOW_BYTES.stream;
   #idleTimer: NodeJS.Timeout | undefined;
 
@@ -89,13 +91,15 @@ export class Http2Connection implements Connection {
       { endStream: body === undefined, signal },
     );
     if (body !== undefined) stream.end(body);
-    this.#running += 1;
+    this.#running.add(stream);
     this.#narrow();
+    if (this.#windowBytes > WINDOW_BYTES.stream) this.#widened.add(stream);
     clearTimeout(this.#idleTimer);
     stream.once("close", () => {
-      this.#running -= 1;
-      if (this.#running > 0) return;
-      wide.delete(this.#session);
+      this.#running.delete(stream);
+      this.#widened.delete(stream);
+      if (this.#widened.size === 0) wide.delete(this.#session);
+      if (this.#running.size > 0) return;
       this.#idleTimer = setTimeout(() => this.#session.destroy(), KEEP_ALIVE_MS).unref();
       this.#narrow();
     });
@@ -103,8 +107,8 @@ export class Http2Connection implements Connection {
   }
 
   get #allowedBytes(): number {
-    const mayBeWide = this.#running > 0 && this.#running <= MAX_WIDE.responses;
-    return mayBeWide ? WINDOW_BYTES.wide / this.#running : WINDOW_BYTES.stream;
+    const mayBeWide = this.#running.size > 0 && this.#running.size <= MAX_WIDE.responses;
+    return mayBeWide ? WINDOW_BYTES.wide / this.#running.size : WINDOW_BYTES.stream;
   }
 
   #widen(): void {
@@ -120,7 +124,10 @@ export class Http2Connection implements Connection {
 
   #resize(): void {
     this.#windowBytes = this.#allowedBytes;
-    if (this.#windowBytes > WINDOW_BYTES.stream) wide.add(this.#session);
+    if (this.#windowBytes > WINDOW_BYTES.stream) {
+      wide.add(this.#session);
+      for (const stream of this.#running) this.#widened.add(stream);
+    }
     if (this.isReady) this.#session.settings({ initialWindowSize: this.#windowBytes });
   }
 
