@@ -9,6 +9,7 @@ import { type ContentSource, contentRows } from "./content-rows.ts";
 interface Page {
   readonly capture: StoredCapture;
   readonly html: string;
+  readonly type?: string;
 }
 
 const page = (name: string, html = `<p>${name}`, mime = "text/html"): Page => ({
@@ -16,12 +17,12 @@ const page = (name: string, html = `<p>${name}`, mime = "text/html"): Page => ({
   capture: { url: `https://example.org/${name}`, timestamp: "20200101000000", type: "response", mime } as StoredCapture,
 });
 
-async function open({ capture, html }: Page): Promise<RawCapture> {
+async function open({ capture, html, type = capture.mime }: Page): Promise<RawCapture> {
   if (html === "unreachable") throw new Error("the bucket does not respond");
   async function* body(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(html);
   }
-  const headers: RawCapture["headers"] = [["Content-Type", capture.mime]];
+  const headers: RawCapture["headers"] = [["Content-Type", type]];
   const { url, timestamp } = capture;
   const ofRecord = { contentId: url, length: html.length, bufferBytes: html.length, fileVersion: undefined };
   return { url, timestamp, ...ofRecord, status: 200, headers, body: body(), [Symbol.asyncDispose]: async () => {} };
@@ -76,8 +77,14 @@ test("bodies without rows end a group too", async () => {
 });
 
 test("an image is not read", async () => {
-  const pages = [page("a"), page("b", "unreachable", "image/png"), page("c")];
+  const pages = [page("a"), page("b.png", "unreachable", "image/png"), page("c")];
   expect(await exported("texts", pages)).toMatchObject({ groups: [["text a", "text c"]], failure: undefined });
+});
+
+test("a page that the catalog lists as an image has its text", async () => {
+  const { capture, html } = page("a");
+  const listed = { html, capture: { ...capture, mime: "image/gif" }, type: capture.mime };
+  expect((await exported("texts", [listed, page("b", "GIF89a", "image/gif")])).rows).toEqual(["text a"]);
 });
 
 test("short pages with megabytes of links are exported a few at a time", async () => {

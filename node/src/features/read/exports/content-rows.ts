@@ -218,11 +218,14 @@ async function readCapture(
   }
 }
 
+/** The type alone is not enough: the catalog has the first `Content-Type`, and browsers take the last. */
+const MEDIA_NAME = /\.(?:jpe?g|png|gif|webp|avif|ico|svg|mp[34]|webm|ogg)(?:$|\?)/i;
+
 function mayHaveContent(capture: StoredCapture, url: string): boolean {
   const mime = capture.mime === "-" ? "" : capture.mime.toLowerCase();
   const revisit = capture.type === "revisit";
   if (!PAGE_URL.test(url) || !isSearchable({ mime, revisit, isNote: isNote(capture) })) return false;
-  return revisit || !isMedia({ url, mime });
+  return revisit || !(isMedia({ url, mime }) && MEDIA_NAME.test(url));
 }
 
 function failed(origin: Origin, error: unknown): Exclude<Read, ReadBody> {
