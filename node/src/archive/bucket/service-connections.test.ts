@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import { buffer } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { ServiceConnections } from "./service-connections.ts";
 
@@ -16,8 +15,13 @@ test("a request that was refused early does not send what its memory holds later
   socket.write("HTTP/1.1 503 Slow\r\ncontent-length: 0\r\n\r\n");
   expect((await sending).status).toBe(503);
   body.fill(255);
-  const received = buffer(socket);
-  socket.end();
-  expect((await received).includes(255)).toBe(false);
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of socket as AsyncIterable<Buffer>) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes >= body.length) break;
+  }
+  expect([bytes >= body.length, chunks.some((chunk) => chunk.includes(255))]).toEqual([true, false]);
   await connections.close();
 });
