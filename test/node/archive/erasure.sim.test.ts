@@ -4,6 +4,7 @@
  * @module-tag system
  * @module-tag gate
  */
+import { globSync } from "node:fs";
 import { mkdir, readdir, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -306,6 +307,26 @@ test("lost revisits need a confirmation, also of a withdrawn page, and a damaged
   });
   expect([refused.status, refused.text]).toEqual([409, expect.stringContaining("is damaged")]);
   expect(await owner.shows(collection, EVE)).toBe(true);
+});
+
+test("damage that only the hash of the file shows does not pass into a copy", async () => {
+  await using stack = new AsyncDisposableStack();
+  const { owner } = await MirrorArchive.startAll(stack, "owner");
+  const intact = Buffer.concat([
+    pageRecord(ANN),
+    warcRecord({ uri: BOB, block: httpResponse({ body: "intact" }), digest: false }),
+  ]);
+  const hash = sha256Of(intact);
+  await owner.api.upload(intact);
+  await world.pass("10s");
+  const [path = ""] = globSync(`${owner.place.dataDir}/**/${hash}*`);
+  await writeFile(path, intact.toString("latin1").replace("intact", "rotten"), "latin1");
+  const { id } = await erase(owner, ANN);
+  await world.pass("1m");
+  expect(await owner.place.ask("erasure-show", { collection, id })).toMatchObject({
+    obstacles: [{ kind: "damaged", hash }],
+  });
+  expect(await owner.api.hashes()).toEqual([hash]);
 });
 
 test("a file in place and a growing one are refused until that ends, and a shorter version is named", async () => {
