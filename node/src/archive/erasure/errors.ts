@@ -20,3 +20,5 @@ export const ErasureError = errorKind(
   },
 );
 export type ErasureError = typeof ErasureError.prototype;
+
+export const rewriteFailure = (reason: string): ErasureError => new ErasureError("REWRITE_FAILED", { reason });

@@ -14,7 +14,7 @@ import { tagsEdit } from "../edits/tags.ts";
 import type { FileName } from "../history/file-state.ts";
 import { IngestError } from "../ingest/errors.ts";
 import type { Erasure, ErasureName, Rewrite } from "./erasure-store.ts";
-import { ErasureError } from "./errors.ts";
+import { rewriteFailure } from "./errors.ts";
 import { isCopyMissing } from "./missing-copy.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 
@@ -213,7 +213,7 @@ export async function takeDownOriginal(
     if (copy.reason !== undefined || !(await stored.check(copy.hash, signal, true)))
       return [{ kind: "damaged", collection, hash: copy.hash, subject: copy.filename }];
     if ((await parts.services.withdrawals.heldVersions(collection, [hash])).includes(copy.hash))
-      throw new ErasureError("REWRITE_FAILED", { reason: "its copy is a version of it, and would be erased too" });
+      throw rewriteFailure("its copy is a version of it, and would be erased too");
   }
   await parts.fence.whenConfirmedAgain(signal);
   // The checks above can take long. Meanwhile a person may have lifted the page's withdrawal, which cancels the erasure, or

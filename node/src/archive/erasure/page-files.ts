@@ -33,7 +33,7 @@ import type { RecordIds } from "../withdrawals/record-ids.ts";
 import type { Separation } from "../withdrawals/separate-hidden.ts";
 import { candidateFiles } from "./candidate-files.ts";
 import type { Erasure, Rewrite } from "./erasure-store.ts";
-import { ErasureError } from "./errors.ts";
+import { rewriteFailure } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
 import type { Rewritten } from "./rewrite-file.ts";
 import { UnreadFiles, type UnreadParts } from "./unread-files.ts";
@@ -274,7 +274,7 @@ export class PageFiles {
       const { erased, ...rewritten } = await parser.rewrite(input, size, signal).catch(async (error: unknown) => {
         // The check lists a stored file as damaged, which starts its repair.
         if (signal.aborted || file.source !== undefined || (await stored.check(file.hash, signal, true))) throw error;
-        throw new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+        throw rewriteFailure("it is damaged");
       });
       await recordIds.noteErased(name, pages, erased, known);
       return await store(rewritten, path);

@@ -18,8 +18,9 @@ import {
   readArchive,
   withoutRecords,
 } from "../warc/index.ts";
+import { rewriteFailure } from "./errors.ts";
 import { erasedCaptures, scopeWithout } from "./page-scope.ts";
-import { damageAt, digestOf, failure, type SurveyedRecord, survey } from "./survey.ts";
+import { damageAt, digestOf, type SurveyedRecord, survey } from "./survey.ts";
 
 export interface Rewritten {
   /** The number of records that were left out of the copy. */
@@ -64,10 +65,10 @@ export async function rewriteFile(
   hasVersions = false,
   known: readonly Omit<AttachedRecord, "pages">[] = [],
 ): Promise<RewrittenFile> {
-  if (await hasDictionary(source)) throw failure("it has a zstd dictionary");
+  if (await hasDictionary(source)) throw rewriteFailure("it has a zstd dictionary");
   const { records, ofPages } = await survey(source, pages.flatMap(erasedCaptures));
   const omitted = new Set([...ofPages.keys(), ...known.map(placeKey)]);
-  if (omitted.size === 0) throw failure("it lacks the captures that the index lists");
+  if (omitted.size === 0) throw rewriteFailure("it lacks the captures that the index lists");
   const erased = records.flatMap(({ offset, skip, id }) => {
     const key = placeKey({ offset, skip });
     return id !== undefined && omitted.has(key) ? { offset, skip, id, pages: [ofPages.get(key) ?? []].flat() } : [];
@@ -101,7 +102,7 @@ export async function writeWithout(
   const kept = records.values().filter((record) => !omitted.has(placeKey(record)));
   let isSame = true;
   for await (const record of recordsOf(copy)) isSame &&= (await digestOf(record)) === kept.next().value?.digest;
-  if (!isSame || kept.next().done !== true) throw failure("the copy differs in other records");
+  if (!isSame || kept.next().done !== true) throw rewriteFailure("the copy differs in other records");
   return { hash: hash.digest("hex"), size: copy.size };
 }
 

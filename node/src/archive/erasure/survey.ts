@@ -13,7 +13,7 @@ import { surt } from "../captures/surt.ts";
 import { type AccessScope, isVisible } from "../catalog/access.ts";
 import type { ArchiveRecord, ByteSource, CaptureRow, DamagedRange, RecordBlock, RecordPlace } from "../warc/index.ts";
 import { ALL_TIMES, type HiddenCaptures } from "../withdrawals/hidden-captures.ts";
-import { ErasureError } from "./errors.ts";
+import { type ErasureError, rewriteFailure } from "./errors.ts";
 import { scopeHiding } from "./page-scope.ts";
 
 export interface SurveyedRecord extends Pick<RecordPlace, "offset" | "skip"> {
@@ -34,9 +34,8 @@ export interface Survey {
 /** The WARC headers that link the records of one HTTP exchange, such as a request and its response, by their record ids. */
 const LINKS = /^warc-(?:record-id|concurrent-to|segment-origin-id)$/i;
 
-export const failure = (reason: string): ErasureError => new ErasureError("REWRITE_FAILED", { reason });
 export const damageAt = ({ offset, reason }: DamagedRange): ErasureError =>
-  failure(`it is damaged at byte ${offset}: ${reason}`);
+  rewriteFailure(`it is damaged at byte ${offset}: ${reason}`);
 
 /** @throws {ErasureError} `REWRITE_FAILED` if the file is damaged */
 export async function survey(source: ByteSource, ranges: readonly HiddenCaptures[]): Promise<Survey> {
@@ -135,5 +134,5 @@ class PageRecords {
   }
 }
 
-/** The key of a posted form has its body too. */
+/** Not the key of the row, which for a posted form also has the request's body. */
 const pageOf = ({ url, timestamp }: CaptureRow): PageCapture => ({ urlkey: surt(url), timestamp });

@@ -8,7 +8,7 @@ import { type AttachedRecord, attachedRecordsOf, identifiedRecordsOf } from "../
 import { type CaptureVisitor, readCaptures } from "../captures/read-captures.ts";
 import type { ParseResult } from "../catalog/calls.ts";
 import { SpoolWriter } from "../catalog/capture-spool.ts";
-import { ErasureError } from "../erasure/errors.ts";
+import { rewriteFailure } from "../erasure/errors.ts";
 import { FileLocations, type LocationSettings } from "../locations/file-locations.ts";
 import { StorageError, storageErrorOf } from "../storage/errors.ts";
 import { type ByteSource, type CaptureRow, describeFileType, memorySource, openFileSource } from "../warc/index.ts";
@@ -115,7 +115,7 @@ export const main = await threadMain((options: LocationSettings) => {
     },
     rewrite: async ({ hash, source: unstored, pages, path, hasVersions, known }) => {
       await using opened = await (unstored === undefined ? files.open(hash) : openFileSource(unstored));
-      const damaged = () => new ErasureError("REWRITE_FAILED", { reason: "it is damaged" });
+      const damaged = () => rewriteFailure("it is damaged");
       const source = new HashingSource(opened, [], new ReadProgress(), damaged);
       const rewritten = await (await loadErasure()).rewriteFile(source, pages, path, hasVersions, known);
       // No later check could find damage that has passed into the copy, because its hash is computed from the damaged bytes.

@@ -30,9 +30,9 @@ const WORD = /-?\p{N}+|[\p{L}\p{M}\p{S}]+/gu;
 const LETTER = /\p{L}/u;
 const DIGIT = /\d/;
 const AGE = /\b\d{1,3} (?:second|minute|hour)s? ago/gi;
-/** An age only in an element that states its time, as trackers write it. Elsewhere it is a measurement. */
+/** Trackers omit "ago" in an element whose `title` or `datetime` has the time. Anywhere else, seconds are a measurement. */
 const SECONDS = /\b\d\d? seconds?\b(?: ago)?/gi;
-/** How long the request took. In a row, only in a `FOOTER`. */
+/** How long the request took. In a table row it is data, unless the row matches `FOOTER`. */
 const DURATION = /(?<=\b(?:in|took):? )\d{1,4}(?:[.,]\d{1,9})? ?(?:ms|s|secs?|seconds)\b/gi;
 const FOOTER = /\bpage (?:was )?(?:generated|rendered|served|created|processed) in\b/i;
 const TIME = /(?<!\d)\d?\d:\d\d(?::\d\d(?:[.,]\d{1,9})?)?/g;

@@ -218,7 +218,7 @@ async function readCapture(
   }
 }
 
-/** The type alone is not enough: the catalog has the first `Content-Type`, and browsers take the last. */
+/** An image is skipped only if its address agrees. A page can have two `Content-Type` fields, and the catalog has the first. */
 const MEDIA_NAME = /\.(?:jpe?g|png|gif|webp|avif|ico|svg|mp[34]|webm|ogg)(?:$|\?)/i;
 
 function mayHaveContent(capture: StoredCapture, url: string): boolean {
